@@ -47,6 +47,20 @@ pub(crate) struct Args {
     pub(crate) command: Command,
 }
 
+impl Args {
+    /// The request of a review has all its growth rates in one value.
+    pub(crate) fn of(matches: &clap::ArgMatches) -> Result<Self, clap::Error> {
+        let mut args = <Self as clap::FromArgMatches>::from_arg_matches(matches)?;
+        if let (Command::Review(search), Some((_, own))) = (&mut args.command, matches.subcommand())
+            && let Some(rates) = own.get_raw("growth")
+        {
+            let rates = Vec::from_iter(rates.map(|rate| rate.to_string_lossy()));
+            search.request.growth = rates.join(", ").parse().ok();
+        }
+        Ok(args)
+    }
+}
+
 /// What to do.
 #[derive(Subcommand, Debug)]
 pub(crate) enum Command {

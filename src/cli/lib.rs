@@ -40,7 +40,6 @@ mod work;
 pub use host::Host;
 pub use program::program_in;
 
-use clap::FromArgMatches;
 use clap::error::{ContextKind, ContextValue};
 use commands::Args;
 use std::ffi::OsString;
@@ -51,7 +50,7 @@ use study::shell_line;
 /// process and may end it.
 pub fn main(words: Vec<OsString>) -> u8 {
     let matches = help::command().try_get_matches_from(words);
-    let args = matches.and_then(|matches| Args::from_arg_matches(&matches));
+    let args = matches.and_then(|matches| Args::of(&matches));
     let args = args.unwrap_or_else(|error| with_hint(error).exit());
     interrupt::survive_file_size_limit();
     plugins::around(|| args.command.run().unwrap_or_else(|exit| exit)).report()

@@ -19,7 +19,7 @@ pub(crate) struct Search<Q: Args, C: Args = Values> {
     file: PathBuf,
 
     #[command(flatten)]
-    request: Q,
+    pub(crate) request: Q,
 
     #[command(flatten)]
     changes: C,

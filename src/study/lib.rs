@@ -89,7 +89,8 @@ pub mod internal {
     };
     pub use crate::search::cure::internal::*;
     pub use crate::search::review::{
-        forecast::{Forecast, ForecastFile},
+        forecast::{Forecast, ForecastFile, WorkloadForecast},
+        growth::growth_rates,
         timeline::*,
     };
     pub use crate::search::shell::{command_line, keep_in_commands, kept_flags};

@@ -206,7 +206,7 @@ class Searches:
     def review(
         self,
         *,
-        growth: str | None = None,
+        growth: Texts | None = None,
         peak: Texts = (),
         demand: AnyPath | None = None,
         demand_column: str | None = None,
@@ -228,9 +228,11 @@ class Searches:
 
         Args:
             growth: How fast the load grows: a share per `week`, `month`, `quarter` or `year`, such
-                as `5%/month` or `-2%/month`.
+                as `5%/month` or `-2%/month`. Give a workload its own by `buyers=8%/month`; several
+                rates are separated by commas, or repeat the flag.
             peak: A month whose demand is multiplied, such as `2028-02=3x`.
-            demand: Your own forecast: a CSV file with the peak requests per second of each month.
+            demand: Your own forecast: a CSV or `.xlsx` file with the peak requests per second of
+                each month or quarter, in all or by workload.
             demand_column: The heading or the number of the forecast's column with the demand, if
                 several may be it.
             margin: The reserve that the plan keeps above the demand; by default `5%`.
@@ -247,7 +249,7 @@ class Searches:
         """
         asked = request(
             "review",
-            growth=optional(growth),
+            growth=", ".join(texts(() if growth is None else growth)) or None,
             peak=texts(peak),
             demand=demand,
             demand_column=demand_column,

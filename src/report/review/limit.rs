@@ -38,11 +38,6 @@ impl Limit {
             .as_ref()
             .is_none_or(|plan| plan.survives.is_some());
         Some(match words::main_loss(record).filter(|_| has_loss) {
-            // Only by chance can a loss leave more.
-            Some((loss, lost)) if loss.capacity >= all_up.load => Self {
-                loss: Some(lost),
-                ..all_up
-            },
             Some((loss, lost)) => Self {
                 load: loss.capacity,
                 loss: Some(lost),
@@ -68,6 +63,10 @@ impl Limit {
 
     /// Whether the demand exceeds it before the forecast ends.
     pub(super) fn runs_out(&self, record: &Review) -> bool {
+        if let Some(loads) = dates::demand(record).filter(|_| super::bottlenecks::is_mixed(record))
+        {
+            return self.months.is_some_and(|month| month < loads.len() as f64);
+        }
         let loads =
             dates::demand(record).unwrap_or(Vec::from_iter(record.peak().and_then(|row| row.load)));
         !self.is_open && loads.iter().any(|rate| *rate > self.load)

@@ -1,5 +1,7 @@
 //! A capacity review as a document, and as files. `summary` has its answer, `slides` its tables and charts, and `words` its figures.
 
+mod bottlenecks;
+mod conditions;
 pub(crate) mod costs;
 mod dates;
 pub(crate) mod deck;
@@ -156,7 +158,7 @@ fn slo_table(record: &Review, doc: &mut Document) {
     table.with_wrapped_names().write(doc);
 }
 
-/// `plan.csv` with a row for each purchase, and the patches that lead from today's model to each step.
+/// `plan.csv` with a row for each purchase and each saving, and the patches that lead from today's model to each step.
 fn plan_files(plan: &Plan<'_>) -> Result<Vec<File>, Error> {
     let timeline = &plan.timeline;
     let months = Vec::from_iter((0..timeline.months.len()).map(
@@ -166,7 +168,9 @@ fn plan_files(plan: &Plan<'_>) -> Result<Vec<File>, Error> {
             None => format!("month-{at:02}"),
         },
     ));
-    let table = DataTable::of(&timeline.purchases)
+    let changes = chain(&timeline.purchases, &timeline.savings).sorted_by_key(|it| it.first);
+    let changes = Vec::from_iter(changes.cloned());
+    let table = DataTable::of(&changes)
         .text("first_month", |purchase| &months[purchase.first])
         .text("last_month", |purchase| {
             purchase.last.map_or("", |last| &months[last])

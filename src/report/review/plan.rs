@@ -278,6 +278,7 @@ fn two_steps(record: &Review, ends: &review::Plan) -> PlanTimeline {
         cost: end.cost,
         saved: 0.0,
         capacity: None,
+        capacity_today: None,
         holds: end.holds,
         obstacle: end.obstacle.clone(),
     });
@@ -323,6 +324,10 @@ fn two_steps(record: &Review, ends: &review::Plan) -> PlanTimeline {
         recovery: None,
         not_sized: Vec::new(),
         consumers: Vec::new(),
+        savings: Vec::new(),
+        workloads: Vec::new(),
+        fills: Vec::new(),
+        warnings_of_risks: Vec::new(),
     }
 }
 

@@ -89,10 +89,48 @@ impl Plan<'_> {
         ))
     }
 
+    /// The reason, and the resource that would be fullest without the step.
     fn why(&self, step: &Step) -> String {
+        let bought = self
+            .timeline
+            .purchases
+            .iter()
+            .filter(|it| it.first == step.month);
+        let is_more = |bought: &PurchasedAmount| {
+            step.amounts
+                .iter()
+                .any(|it| it.name == bought.name && it.to > it.from)
+        };
+        let each = bought.filter_map(|it| {
+            Some((
+                it.amount.as_ref().filter(|it| is_more(it))?,
+                it.utilization?,
+            ))
+        });
+        let fullest = each
+            .max_by(|a, b| a.1.total_cmp(&b.1))
+            .map(|(amount, share)| {
+                let loss = only_if(
+                    !self.timeline.spared.contains(&amount.name),
+                    words::planned_loss(self.record),
+                );
+                let pool = only_if(amount.unit == PurchasedUnit::Connections, "pool ");
+                format!(
+                    "{pool}`{}` would reach {}{loss}",
+                    amount.name,
+                    words::whole_percent(share)
+                )
+            });
+        joined(&[self.reason(step), fullest.unwrap_or_default()], ": ")
+    }
+
+    fn reason(&self, step: &Step) -> String {
         let rate = self.timeline.months[step.month].load;
         if step.month > 0 {
             let before = self.timeline.months[step.month - 1].load;
+            if rate <= before && step.amounts.iter().any(|amount| amount.to > amount.from) {
+                return "the mix of requests changes".to_owned();
+            }
             return format!(
                 "demand {} to {}",
                 if rate < before { "falls" } else { "rises" },

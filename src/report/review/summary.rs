@@ -3,7 +3,7 @@
 use super::limit::{self, Limit};
 use super::plan::{Bought, Plan, Spend};
 use super::words::{self, amplified, load, resource, whole_percent};
-use super::{costs, dates};
+use super::{bottlenecks, conditions, costs, dates};
 use crate::sections::assumptions::{open_bottleneck, wide_capacity};
 use crate::style::Tone;
 use crate::units::{joined, listed, only_if, plural, quoted, significant};
@@ -206,6 +206,7 @@ pub(super) fn conclusions(record: &Review) -> Vec<String> {
     );
     chain!(
         outcome,
+        plan.iter().flat_map(conditions::of_plan),
         without_spend.and_then(costs::trend),
         plan.as_ref().and_then(Plan::partitions),
         limit::transition(record),
@@ -336,7 +337,7 @@ fn baseline(record: &Review) -> Option<Tile> {
 }
 
 pub(super) fn capacity(record: &Review) -> Option<Tile> {
-    let headroom = record.headroom.as_ref()?;
+    record.headroom.as_ref()?;
     let mut ranges = record.assumptions.iter().flat_map(|ranges| &ranges.figures);
     let range = ranges.find(|range| range.matters).and_then(|range| {
         Some(format!(
@@ -348,8 +349,9 @@ pub(super) fn capacity(record: &Review) -> Option<Tile> {
     let (planned, all_up) = (Limit::planned(record), Limit::all_up(record));
     let case = planned.as_ref().map(|limit| {
         format!(
-            "with {}{}",
+            "with {}{}{}",
             limit.case(),
+            only_if(bottlenecks::is_mixed(record), ", in today's mix"),
             only_if(words::has_autoscalers(record), ", fully scaled out")
         )
     });
@@ -357,12 +359,10 @@ pub(super) fn capacity(record: &Review) -> Option<Tile> {
         .as_ref()
         .and_then(|limit| limit.months)
         .map(|left| format!("exceeded {}", dates::when(record, left)));
-    let first = headroom
-        .fills
-        .first()
-        .filter(|_| all_up.as_ref().is_some_and(|limit| !limit.is_open));
+    let first = bottlenecks::all(record).into_iter().next();
     let bottleneck = first
-        .map(|fill| resource(&fill.used))
+        .filter(|_| all_up.as_ref().is_some_and(|limit| !limit.is_open))
+        .map(|first| resource(&first.fill.used))
         .map(|(owner, kind)| format!("limited by `{owner}` {kind}"));
     let higher = all_up.filter(|all_up| {
         planned
@@ -370,11 +370,11 @@ pub(super) fn capacity(record: &Review) -> Option<Tile> {
             .is_some_and(|limit| limit.load < all_up.load)
     });
     let higher = higher.map(|limit| format!("{} with everything up", limit.text()));
-    let with_everything = listed(chain(higher, bottleneck), 2, ", ");
+    let date = listed(chain(date, bottleneck), 2, ", ");
     Some(Tile {
         name: "Capacity today",
         value: planned.as_ref().map_or("none".to_owned(), Limit::text),
-        notes: chain!(case, date, with_everything, range).collect(),
+        notes: chain!(case, date, higher, range).collect(),
         tone: if planned.is_none_or(|limit| limit.runs_out(record)) {
             Tone::Bad
         } else {

@@ -53,6 +53,11 @@ pub(super) enum Date {
     WithoutYear {
         month: u32,
     },
+    /// `Q2 2027`, of the calendar year, with its first month.
+    Quarter {
+        year: u32,
+        month: u32,
+    },
 }
 
 impl Date {
@@ -63,8 +68,11 @@ impl Date {
             Some((start, _)) => start.rsplit_once([' ', 'T'])?.0,
             None => text,
         };
-        let (mut name, mut numbers) = (None, Vec::new());
-        for word in words(&date.to_lowercase())? {
+        let (mut name, mut numbers, words) = (None, Vec::new(), words(&date.to_lowercase())?);
+        if let Some(quarter) = Self::quarter(&words) {
+            return Some(quarter).filter(|date| date.is_possible());
+        }
+        for word in words {
             // Three digits follow a separator of thousands.
             if let Some(number) = word.parse::<u32>().ok().filter(|_| word.len() != 3) {
                 numbers.push(number);
@@ -79,6 +87,33 @@ impl Date {
             None => Self::of_numbers(&numbers, date),
         };
         date.filter(|date| date.is_possible())
+    }
+
+    /// `Q1 2027`, `2027-Q1`, `Q1'27` or `1Q27`.
+    fn quarter(words: &[String]) -> Option<Self> {
+        let (quarter, year) = match Vec::from_iter(words.iter().map(String::as_str))[..] {
+            ["q" | "quarter", quarter, year] => (quarter, year),
+            [quarter, "q", year] if quarter.len() == 1 => (quarter, year),
+            [year, "q" | "quarter", quarter] => (quarter, year),
+            _ => return None,
+        };
+        let quarter = quarter
+            .parse::<u32>()
+            .ok()
+            .filter(|it| (1..=4).contains(it))?;
+        Some(Self::Quarter {
+            year: in_full(year.parse().ok().filter(|year| *year >= FIRST_SHORT_YEAR)?),
+            month: 3 * quarter - 2,
+        })
+    }
+
+    /// How many months it stands for.
+    pub(super) fn months(self) -> u32 {
+        if matches!(self, Self::Quarter { .. }) {
+            3
+        } else {
+            1
+        }
     }
 
     fn with_name(month: u32, numbers: &[u32]) -> Option<Self> {
@@ -120,7 +155,7 @@ impl Date {
 
     fn is_possible(self) -> bool {
         let (year, month) = match self {
-            Self::Full { year, month } => (Some(year), month),
+            Self::Full { year, month } | Self::Quarter { year, month } => (Some(year), month),
             Self::Numeric {
                 first,
                 second,
@@ -198,7 +233,7 @@ pub(super) fn months(dates: &[(&Cell, Date)], hints: YearHints) -> Result<Vec<u3
     let mut months = Vec::<u32>::new();
     for &(cell, date) in dates {
         months.push(match date {
-            Date::Full { year, month } => count(year, month),
+            Date::Full { year, month } | Date::Quarter { year, month } => count(year, month),
             Date::Numeric { .. } => numeric(date, is_day_first).ok_or_else(|| {
                 cell.wrong("has its day and its month in another order than the other dates")
                     .help(WRITE_IN_FULL)

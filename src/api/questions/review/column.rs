@@ -46,6 +46,12 @@ const OTHER_UNITS: [&str; 20] = [
     "/min", "/minute", "/h", "/hr", "/hour", "/day", "per min", "per minute", "per hour", "per day", "rpm", "krpm",
     "thousand", "million", "millionen", "(k", "(krps", "(kqps", "(ktps", "(kreq",
 ];
+/// With one of these as its whole heading, a column has multiples of today's peak.
+const MULTIPLES: [&str; 4] = ["multiplier", "multiple", "factor", "faktor"];
+/// The words of a unit, which may stand beside the name of a workload.
+const OF_UNIT: [&str; 10] = [
+    "req", "r", "s", "sec", "rps", "qps", "tps", "per", "second", "of",
+];
 /// An error names at most so many columns.
 const MAX_NAMED: usize = 8;
 
@@ -88,7 +94,25 @@ impl Column<'_> {
         })
     }
 
-    fn is_per_second(&self) -> bool {
+    pub(super) fn has_multiples(&self) -> bool {
+        let words = words(&self.name());
+        let is_filler = |word: &String| is_about_demand(word) || ["x", "today"].contains(&&**word);
+        let others = words.iter().filter(|word| !is_filler(word));
+        others
+            .exactly_one()
+            .is_ok_and(|word| MULTIPLES.contains(&&**word))
+    }
+
+    /// Its numbers, unless its heading has another unit.
+    pub(super) fn in_requests_per_second(&self) -> Result<&Self, Error> {
+        if self.has_other_unit() {
+            let error = self.heading.wrong("is not in requests per second");
+            return Err(error.help("convert its numbers, and name it `peak req/s`"));
+        }
+        Ok(self)
+    }
+
+    pub(super) fn is_per_second(&self) -> bool {
         names_unit(&self.name().to_lowercase())
     }
 
@@ -96,7 +120,7 @@ impl Column<'_> {
         self.says(&OTHERS)
     }
 
-    fn may_be_demand(&self) -> bool {
+    pub(super) fn may_be_demand(&self) -> bool {
         (self.is_per_second() || self.says(&[&PEAK[..], &FORECAST, &LOAD].concat()))
             && !self.is_about_something_else()
     }
@@ -161,11 +185,41 @@ pub(super) fn demand<'c, 'a>(
                 })?
         }
     };
-    if found.has_other_unit() {
-        let error = found.heading.wrong("is not in requests per second");
-        return Err(error.help("convert its numbers, and name it `peak req/s`"));
-    }
-    Ok(found)
+    found.in_requests_per_second()
+}
+
+fn words(text: &str) -> Vec<String> {
+    let words = text.split(|sign: char| !sign.is_alphanumeric());
+    words
+        .filter(|word| !word.is_empty())
+        .map(str::to_lowercase)
+        .collect()
+}
+
+fn is_about_demand(word: &str) -> bool {
+    [&PEAK[..], &FORECAST, &LOAD, &OF_UNIT]
+        .concat()
+        .contains(&word)
+}
+
+/// The workload that a heading or a label names, with nothing else but words such as `peak` and `req/s`.
+pub(super) fn workload<'w>(text: &str, workloads: &[&'w str]) -> Option<&'w str> {
+    let all = words(text);
+    let is_named = |name: &&str| {
+        let own = words(name);
+        let at = all.windows(own.len().max(1)).position(|part| part == own);
+        at.is_some_and(|at| {
+            all[..at]
+                .iter()
+                .chain(&all[at + own.len()..])
+                .all(|word| is_about_demand(word))
+        })
+    };
+    workloads
+        .iter()
+        .copied()
+        .filter(is_named)
+        .max_by_key(|name| name.len())
 }
 
 /// Whether a title or a note says that figures are per minute or per hour.

@@ -2,13 +2,13 @@
 
 use super::ReviewRequest;
 use super::calendar;
-use super::sheet::{self, Row};
+use super::sheet::{self, Row, Sheet, Wanted};
 use crate::project::unreadable;
 use crate::{Error, Project};
 use itertools::Itertools;
-use model::Model;
+use model::{Model, Source};
 use study::Load;
-use study::internal::{Forecast, ForecastFile};
+use study::internal::{Forecast, ForecastFile, WorkloadForecast, growth_rates};
 use study::review::{Month, ReviewPlan};
 
 /// Each month takes runs of its own.
@@ -17,6 +17,8 @@ const MAX_MONTHS: u32 = 60;
 const MAX_FACTOR: f64 = 100.0;
 /// A forecast gets a warning if its first month differs from the model by this factor.
 const SURPRISING: f64 = 1.5;
+/// The same for its first line, in whichever month, if its heading has no unit.
+const SUSPICIOUS: f64 = 3.0;
 
 impl ReviewRequest {
     /// Adds the start and the forecast to a plan. Returns the warnings.
@@ -43,21 +45,32 @@ impl ReviewRequest {
             let bytes = project
                 .bytes(file)
                 .map_err(|error| unreadable(file, &error))?;
-            let sheet = sheet::read(bytes, self.demand_column.as_deref(), plan.start.map(number))
-                .map_err(|error| error.in_file(file))?;
-            warnings = sheet.warnings;
+            let all = rated(model);
+            let names = Vec::from_iter(all.iter().map(|it| &*it.name).filter(|_| all.len() > 1));
+            let wanted = Wanted {
+                column: self.demand_column.as_deref(),
+                start: plan.start.map(number),
+                workloads: &names,
+            };
+            let mut sheet = sheet::read(bytes, wanted).map_err(|error| error.in_file(file))?;
+            warnings = std::mem::take(&mut sheet.warnings);
+            let firsts = sheet
+                .by_workload
+                .iter()
+                .map(|(_, rows)| &rows[0])
+                .chain(sheet.rows.first());
             // Nothing can be bought in the past.
-            let first = sheet.rows[0].month.max(current_month().map_or(0, number));
-            let start = number(*plan.start.get_or_insert(date(first)));
-            let factors = factors(
-                sheet.rows,
-                start,
-                Load::of(model, None)?.own(),
-                &mut warnings,
-            );
+            let first = firsts
+                .map(|row| row.month)
+                .min()
+                .max(current_month().map(number));
+            let start = number(*plan.start.get_or_insert(date(first.unwrap_or_default())));
+            let (column, own) = (sheet.column.clone(), Load::of(model, None)?.own());
+            forecast.workloads = all;
+            let factors = divide(sheet, (start, own), &mut forecast.workloads, &mut warnings);
             forecast.file = Some(ForecastFile {
                 name: file.display().to_string(),
-                column: sheet.column,
+                column,
                 factors: factors.map_err(|error| error.in_file(file))?,
             });
         } else if self.demand_column.is_some() {
@@ -65,6 +78,29 @@ impl ReviewRequest {
                 Error::input("it names a column of a forecast; give that with `--demand`")
                     .of_key("demand_column"),
             );
+        }
+        if let Some((_, text)) = &plan.growth {
+            forecast.workloads =
+                growing(text, model).map_err(|why| Error::input(why).of_key("growth"))?;
+        }
+        if forecast
+            .workloads
+            .iter()
+            .all(|it| it.growth.is_none() && it.factors.is_none())
+        {
+            forecast.workloads.clear();
+        } else if let Some(other) = model.workloads.iter().find(|it| {
+            matches!(
+                it.source,
+                Source::Renewal(_) | Source::Mmpp(_) | Source::Times(_)
+            )
+        }) {
+            let why = format!(
+                "workloads can have forecasts of their own only if all arrivals are `poisson` or `deterministic`, and those of `{}` are not",
+                other.name
+            );
+            return Err(Error::input(why)
+                .help("change its arrivals, or give one forecast for all workloads"));
         }
         if plan.growth.is_some() || !self.peak.is_empty() {
             plan.start = plan.start.or_else(current_month);
@@ -82,8 +118,128 @@ impl ReviewRequest {
             ))
             .of_key("peak"));
         }
-        Ok(warnings)
+        Ok(warnings.into_iter().unique().collect())
     }
+}
+
+/// The workloads that have a rate, so far without forecasts.
+fn rated(model: &Model) -> Vec<WorkloadForecast> {
+    let each = model.workloads.iter().filter_map(|workload| {
+        Some(WorkloadForecast {
+            name: workload.name.clone(),
+            load: workload.source.rate()?,
+            growth: None,
+            factors: None,
+        })
+    });
+    each.collect()
+}
+
+/// The same with the growth rates that a text gives them.
+fn growing(text: &str, model: &Model) -> Result<Vec<WorkloadForecast>, String> {
+    let (mut all, rates) = (rated(model), growth_rates(text)?);
+    if let Some(name) = rates.iter().map(|(name, _)| name).duplicates().next() {
+        let whose = name.map_or("all workloads".to_owned(), |name| format!("`{name}`"));
+        return Err(format!("it has two rates for {whose}; keep one"));
+    }
+    let names = all.iter().map(|it| &it.name).join("`, `");
+    for (name, growth) in rates
+        .into_iter()
+        .filter_map(|(name, growth)| Some((name?, growth)))
+    {
+        let own = all.iter_mut().find(|it| it.name == name);
+        let why = || format!("the model has no workload `{name}` with a rate; it has `{names}`");
+        own.ok_or_else(why)?.growth = Some(growth);
+    }
+    Ok(all)
+}
+
+/// Gives the `workloads` their own forecasts. Returns the factors of the others, which share what is left of a total.
+fn divide(
+    mut sheet: Sheet,
+    (start, own): (u32, f64),
+    workloads: &mut [WorkloadForecast],
+    warnings: &mut Vec<String>,
+) -> Result<Vec<f64>, Error> {
+    let lasts = sheet
+        .by_workload
+        .iter()
+        .filter_map(|(_, rows)| rows.last())
+        .chain(sheet.rows.last());
+    if let Some((early, late)) = lasts
+        .minmax_by_key(|row| row.month)
+        .into_option()
+        .filter(|(a, b)| a.month != b.month)
+    {
+        let why = format!(
+            "this forecast ends in {}, but another goes on until {}",
+            date(early.month),
+            date(late.month)
+        );
+        return Err(Error::input(why)
+            .at_line(early.line)
+            .help("give each workload a demand for the last month"));
+    }
+    let (mut length, mut today, mut taken) = (0, own, Vec::new());
+    for workload in workloads {
+        if let Some((name, rows)) = sheet
+            .by_workload
+            .iter_mut()
+            .find(|(name, _)| *name == workload.name)
+        {
+            rows.iter_mut()
+                .filter(|_| sheet.has_multiples)
+                .for_each(|row| row.load *= workload.load);
+            let found = factors(
+                rows.clone(),
+                (start, workload.load),
+                &format!(" of `{name}`"),
+                warnings,
+            )?;
+            (length, today) = (found.len(), today - workload.load);
+            taken.resize(length, 0.0);
+            taken
+                .iter_mut()
+                .zip(&found)
+                .for_each(|(sum, factor)| *sum += factor * workload.load);
+            workload.factors = Some(found);
+        }
+    }
+    let Some(&Row { line, load, .. }) = sheet.rows.first() else {
+        return Ok(vec![1.0; length]);
+    };
+    if sheet.has_multiples {
+        sheet.rows.iter_mut().for_each(|row| row.load *= own);
+        warnings.push(format!(
+            "the column `{}` was read as multiples of today's peak of {own:.1} req/s",
+            sheet.column
+        ));
+    } else if !sheet.has_unit && differs(load / own, SUSPICIOUS) {
+        warnings.push(format!("the column `{}` has no unit, and was read as req/s, although its {load} is far from today's {own:.1}", sheet.column));
+    }
+    let totals = factors(sheet.rows, (start, own), "", warnings)?;
+    if taken.is_empty() {
+        return Ok(totals);
+    }
+    let rest = Vec::from_iter(
+        totals
+            .iter()
+            .zip(taken)
+            .map(|(total, taken)| (total * own - taken) / today),
+    );
+    match rest.iter().position(|factor| *factor <= 0.0) {
+        Some(month) => Err(Error::input(format!(
+            "in {}, the total leaves nothing for the other workloads",
+            date(start + month as u32)
+        ))
+        .at_line(line)
+        .help("give each workload a column of its own")),
+        None => Ok(rest),
+    }
+}
+
+fn differs(factor: f64, times: f64) -> bool {
+    factor.max(factor.recip()) > times
 }
 
 fn margin(text: &str) -> Result<f64, Error> {
@@ -143,8 +299,8 @@ fn peak(text: &str, start: Option<Month>, forecast: &Forecast) -> Result<(usize,
 /// From the `start` on, as multiples of the model's `own` load. Missing months lie on a straight line.
 fn factors(
     mut rows: Vec<Row>,
-    start: u32,
-    own: f64,
+    (start, own): (u32, f64),
+    whose: &str,
     warnings: &mut Vec<String>,
 ) -> Result<Vec<f64>, Error> {
     let last = rows[rows.len() - 1];
@@ -158,13 +314,12 @@ fn factors(
             .at_line(last.line)
             .help("change its months, or give the month in which the plan begins as `--start`"));
     }
-    let differs = |factor: f64, times: f64| factor.max(factor.recip()) > times;
     if let Some(Row { line, load, .. }) = rows
         .iter()
         .find(|row| row.month >= start && differs(row.load / own, MAX_FACTOR))
     {
         let why = format!(
-            "a demand of {load} req/s differs from the model's {own:.1} by over {MAX_FACTOR} times"
+            "a demand{whose} of {load} req/s differs from the model's {own:.1} by over {MAX_FACTOR} times"
         );
         return Err(Error::input(why)
             .at_line(*line)
@@ -173,10 +328,9 @@ fn factors(
     let missing = (start..last.month)
         .filter(|month| rows.iter().all(|row| row.month != *month))
         .count();
-    warnings
-        .extend((missing > 0).then(|| {
-            format!("the forecast lacks {missing} of its months; they were interpolated")
-        }));
+    warnings.extend((missing > 0).then(|| {
+        format!("the forecast{whose} lacks {missing} of its months; they were interpolated")
+    }));
     warnings.extend(
         (rows[0].month < start)
             .then(|| format!("the forecast's months before {} are left out", date(start))),
@@ -203,7 +357,7 @@ fn factors(
             .chain([last.load]),
     );
     if differs(loads[0] / own, SURPRISING) {
-        warnings.push(format!("the forecast begins with {:.1} req/s, but the model's peak is {own:.1}; check its unit", loads[0]));
+        warnings.push(format!("the forecast{whose} begins with {:.1} req/s, but the model's peak is {own:.1}; check its unit", loads[0]));
     }
     Ok(loads.into_iter().map(|load| load / own).collect())
 }

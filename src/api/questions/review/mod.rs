@@ -5,6 +5,8 @@ mod cell;
 mod column;
 mod demand;
 mod sheet;
+#[cfg(feature = "files")]
+mod workbook;
 
 use crate::measured::measurements;
 use crate::range::{self, CapacityRange};
@@ -21,13 +23,13 @@ const MAX_EFFORT: f64 = 100.0;
 request! {
     /// Reviews a model: whether it meets its SLOs, until when, what runs out first, and what to buy.
     ReviewRequest with flags {
-        /// How fast the load grows: a share per `week`, `month`, `quarter` or `year`, such as `5%/month` or `-2%/month`.
-        #[arg(value_name = "SHARE/PERIOD", allow_hyphen_values = true)]
+        /// How fast the load grows: a share per `week`, `month`, `quarter` or `year`, such as `5%/month` or `-2%/month`. Give a workload its own by `buyers=8%/month`; several rates are separated by commas, or repeat the flag.
+        #[arg(value_name = "SHARE/PERIOD", allow_hyphen_values = true, action = clap::ArgAction::Append)]
         growth: Option<Written<Growth>>,
         /// A month whose demand is multiplied, such as `2028-02=3x`.
         #[arg(value_name = "MONTH=FACTOR")]
         peak: Vec<String>,
-        /// Your own forecast: a CSV file with the peak requests per second of each month.
+        /// Your own forecast: a CSV or `.xlsx` file with the peak requests per second of each month or quarter, in all or by workload.
         #[arg(value_name = "FILE")]
         demand: Option<PathBuf>,
         /// The heading or the number of the forecast's column with the demand, if several may be it.

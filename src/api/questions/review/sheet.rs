@@ -1,4 +1,5 @@
-//! A forecast as spreadsheets save it: a column of months and one of requests per second, or two such rows.
+//! A forecast as spreadsheets save it: a column of months and one of requests per second, or two such rows. Each workload
+//! may have a column or rows of its own.
 
 use super::calendar::{self, Date, YearHints};
 use super::cell::{self, Cell, EXAMPLE, quoted};
@@ -10,12 +11,14 @@ use model::{CsvColumns, csv_rows};
 
 /// A forecast has a few lines; a larger file is something else.
 const MAX_BYTES: usize = 50_000;
-const MAX_CELLS: usize = 50_000;
+pub(super) const MAX_CELLS: usize = 50_000;
 /// A row whose label has one of these words sums up others.
 const SUMMARIES: [&str; 14] = [
     "gesamt", "total", "sum", "average", "avg", "mean", "max", "min", "peak", "schnitt", "合计",
     "总计", "合計", "平均",
 ];
+const ONE_LINE: &str = "keep one line for each month: the sum of products, or the highest of days; lines that name the \
+    model's workloads may stay apart";
 /// A total may differ by this share from the sum of its rounded parts.
 const MAX_ROUNDING_OF_TOTAL: f64 = 0.002;
 
@@ -28,56 +31,154 @@ pub(super) struct Row {
 }
 
 /// What was read.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct Sheet {
-    /// The heading or the number of the demand's column.
+    /// The headings or the numbers of the demand's columns.
     pub(super) column: String,
-    /// At least two months, in their order.
+    /// Of all workloads together: at least two months in their order, or none if there are only those `by_workload`.
     pub(super) rows: Vec<Row>,
+    pub(super) by_workload: Vec<(String, Vec<Row>)>,
+    /// Whether the heading of the `rows` says that they are per second, or that they are multiples of today's peak.
+    pub(super) has_unit: bool,
+    pub(super) has_multiples: bool,
     pub(super) warnings: Vec<String>,
 }
 
-/// The `column` and the `start` are those that the user has given.
-pub(super) fn read(
-    bytes: Vec<u8>,
-    column: Option<&str>,
-    start: Option<u32>,
-) -> Result<Sheet, Error> {
+/// What the user has said of a forecast.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Wanted<'a> {
+    pub(super) column: Option<&'a str>,
+    pub(super) start: Option<u32>,
+    /// The names of the workloads that have a rate, if there are several.
+    pub(super) workloads: &'a [&'a str],
+}
+
+pub(super) fn read(bytes: Vec<u8>, wanted: Wanted<'_>) -> Result<Sheet, Error> {
+    #[cfg(feature = "files")]
+    if bytes.starts_with(b"PK\x03\x04") {
+        return read_workbook(&bytes, wanted);
+    }
     // Workbooks and UTF-16 have zero bytes, and the older code pages have none.
     let is_code_page = str::from_utf8(&bytes).is_err() && !bytes.contains(&0);
     if !is_code_page {
-        return read_text(&model::decode(bytes).map_err(Error::input)?, column, start);
+        return read_text(&model::decode(bytes).map_err(Error::input)?, wanted);
     }
     let mut detector = EncodingDetector::new(Iso2022JpDetection::Deny);
     detector.feed(&bytes[..bytes.len().min(MAX_BYTES)], true);
-    let read_in = |encoding: &'static encoding_rs::Encoding| {
-        read_text(&encoding.decode(&bytes).0, column, start)
-    };
+    let read_in =
+        |encoding: &'static encoding_rs::Encoding| read_text(&encoding.decode(&bytes).0, wanted);
     // A few letters often do not tell the code page, and then the most common one is the better guess.
     read_in(detector.guess(None, Utf8Detection::Deny))
         .or_else(|error| read_in(encoding_rs::WINDOWS_1252).map_err(|_| error))
 }
 
-fn read_text(text: &str, wanted: Option<&str>, start: Option<u32>) -> Result<Sheet, Error> {
+/// Reads the first sheet that is a forecast.
+#[cfg(feature = "files")]
+fn read_workbook(bytes: &[u8], wanted: Wanted<'_>) -> Result<Sheet, Error> {
+    let sheets = super::workbook::sheets(bytes)?;
+    let mut each = Vec::from_iter(
+        sheets
+            .iter()
+            .map(|(name, text)| (name, read_text(text, wanted))),
+    );
+    let has_months =
+        |text: &str| cells(text).is_ok_and(|[columns, rows]| Table::find(&columns, &rows).is_ok());
+    let first = each.iter().position(|(_, read)| read.is_ok());
+    let first = first.or(sheets.iter().position(|(_, text)| has_months(text)));
+    let (name, found) = each.remove(first.unwrap_or(0));
+    let mut sheet = found?;
+    let others = sheets
+        .iter()
+        .filter(|(other, text)| other != name && has_months(text));
+    let others = others.map(|(name, _)| quoted(name)).join(", ");
+    if !others.is_empty() {
+        sheet.warnings.push(format!(
+            "the forecast is that of the sheet {}, and not that of {others}",
+            quoted(name)
+        ));
+    }
+    Ok(sheet)
+}
+
+fn read_text(text: &str, wanted: Wanted<'_>) -> Result<Sheet, Error> {
     let [columns, rows] = cells(text)?;
     let table = Table::find(&columns, &rows)?;
-    let columns = table.columns();
-    let demand = column::demand(&columns, wanted)?;
+    let (numbers, mut columns) = (CsvColumns::new(text), table.columns());
+    let chosen = wanted
+        .column
+        .map(|name| column::demand(&columns, Some(name)).map(|it| it.number))
+        .transpose()?;
+    let workload = |column: &Column<'_>| column::workload(&column.heading.text, wanted.workloads);
+    // `users` alone is as likely their number.
+    let has_parts = columns
+        .iter()
+        .any(|it| workload(it).is_some() && (it.is_per_second() || !it.is_about_something_else()));
+    let is_part = |it: &mut Column<'_>| {
+        it.has_numbers && workload(it).is_some() && (has_parts || chosen == Some(it.number))
+    };
+    let parts = Vec::from_iter(columns.extract_if(.., is_part));
+    let (mut sheet, mut read) = (Sheet::default(), Vec::new());
+    for part in &parts {
+        let name = workload(part).unwrap_or_default();
+        if chosen.is_some_and(|chosen| chosen != part.number) {
+            sheet.warnings.push(format!(
+                "the forecast's column {} is left out, as `--demand-column` names another",
+                quoted(&part.name())
+            ));
+        } else if sheet.by_workload.iter().any(|(known, _)| known == name) {
+            return Err(part
+                .heading
+                .wrong(&format!("is a second column of the workload `{name}`"))
+                .help("keep one"));
+        } else {
+            let rows = table.rows(
+                part.in_requests_per_second()?,
+                (numbers, wanted.start),
+                |_| true,
+                &mut sheet.warnings,
+            )?;
+            sheet.by_workload.push((name.to_owned(), rows));
+            read.push(part);
+        }
+    }
+    if read.is_empty() {
+        let demand = column::demand(&columns, wanted.column)?;
+        table.add(demand, (&columns, numbers), wanted, &mut sheet)?;
+        read.push(demand);
+    } else if read.len() < wanted.workloads.len() && chosen.is_none() {
+        match column::demand(&columns, None)
+            .ok()
+            .filter(|it| it.may_be_demand())
+        {
+            Some(total) => {
+                sheet.rows = table.rows(
+                    total,
+                    (numbers, wanted.start),
+                    |_| true,
+                    &mut sheet.warnings,
+                )?;
+                read.push(total);
+            }
+            None => sheet
+                .warnings
+                .extend(columns.iter().filter(|it| it.has_numbers).map(|it| {
+                    format!(
+                        "the forecast's column {} is left out, as no workload has that name",
+                        quoted(&it.name())
+                    )
+                })),
+        }
+    }
     let mut notes = table.all[table.months].iter();
-    if let Some(note) = notes.find(|cell| wanted.is_none() && column::names_other_period(cell)) {
+    if let Some(note) = notes.find(|cell| chosen.is_none() && column::names_other_period(cell)) {
         let help = format!(
             "convert the demand to requests per second; if it has that unit, confirm it with `--demand-column {}`",
-            demand.number
+            read[0].number
         );
         return Err(note.wrong("names another unit").help(help));
     }
-    let mut sheet = table.sheet(demand, CsvColumns::new(text), start)?;
-    if wanted.is_none() && demand.is_about_something_else() {
-        sheet.warnings.push(format!(
-            "the column {} was read as the peak demand, although its heading names something else",
-            quoted(&sheet.column)
-        ));
-    }
+    sheet.column = read.iter().map(|it| it.name()).join(", ");
+    sheet.warnings = sheet.warnings.into_iter().unique().collect();
     Ok(sheet)
 }
 
@@ -237,18 +338,78 @@ impl<'a> Table<'a> {
         numbers.filter_map(calendar::year).all_equal_value().ok()
     }
 
-    /// Every row with a month or a demand is read, refused, or named in a warning.
-    fn sheet(
+    /// Adds the one column of the demand. Another of the `columns` may say to which workload each row belongs.
+    fn add(
         &self,
         demand: &Column<'_>,
-        numbers: CsvColumns,
-        start: Option<u32>,
-    ) -> Result<Sheet, Error> {
+        (columns, numbers): (&[Column<'_>], CsvColumns),
+        wanted: Wanted<'_>,
+        sheet: &mut Sheet,
+    ) -> Result<(), Error> {
+        (sheet.has_unit, sheet.has_multiples) = (demand.is_per_second(), demand.has_multiples());
+        if wanted.column.is_none() && demand.is_about_something_else() {
+            sheet.warnings.push(format!(
+                "the column {} was read as the peak demand, although its heading names something else",
+                quoted(&demand.name())
+            ));
+        }
+        let dated =
+            Vec::from_iter((self.top()..self.dates.len()).filter(|row| self.dates[*row].is_some()));
+        let workload = |cell: &Cell| column::workload(&cell.text, wanted.workloads);
+        let names = columns
+            .iter()
+            .find(|it| dated.iter().any(|row| workload(&it.cells[*row]).is_some()));
+        let Some(Column { cells: names, .. }) = names else {
+            sheet.rows = self.rows(
+                demand,
+                (numbers, wanted.start),
+                |_| true,
+                &mut sheet.warnings,
+            )?;
+            return Ok(());
+        };
+        let is_total = |row: usize| workload(&names[row]).is_none() && is_summary(&names[row]);
+        if let Some(row) = dated
+            .iter()
+            .find(|row| workload(&names[**row]).is_none() && !is_total(**row))
+        {
+            let help = format!("name one of `{}`", wanted.workloads.join("`, `"));
+            return Err(names[*row].wrong("is no workload of the model").help(help));
+        }
+        for name in dated
+            .iter()
+            .filter_map(|row| workload(&names[*row]))
+            .unique()
+        {
+            let is_own = |row: usize| workload(&names[row]) == Some(name);
+            let rows = self.rows(demand, (numbers, wanted.start), is_own, &mut sheet.warnings)?;
+            sheet.by_workload.push((name.to_owned(), rows));
+        }
+        if sheet.by_workload.len() < wanted.workloads.len()
+            && dated.iter().any(|row| is_total(*row))
+        {
+            sheet.rows = self.rows(
+                demand,
+                (numbers, wanted.start),
+                is_total,
+                &mut sheet.warnings,
+            )?;
+        }
+        Ok(())
+    }
+
+    /// Every row that `counts` and has a month or a demand is read, refused, or named in a warning.
+    fn rows(
+        &self,
+        demand: &Column<'_>,
+        (numbers, start): (CsvColumns, Option<u32>),
+        counts: impl Fn(usize) -> bool,
+        warnings: &mut Vec<String>,
+    ) -> Result<Vec<Row>, Error> {
         let labels = &self.all[self.months];
-        let body = Vec::from_iter(
-            (self.top()..labels.len())
-                .filter(|row| self.dates[*row].is_some() || demand.cells[*row].is_number()),
-        );
+        let body = Vec::from_iter((self.top()..labels.len()).filter(|row| {
+            counts(*row) && (self.dates[*row].is_some() || demand.cells[*row].is_number())
+        }));
         let loads = cell::loads(
             numbers,
             &Vec::from_iter(body.iter().map(|row| &demand.cells[*row])),
@@ -292,13 +453,16 @@ impl<'a> Table<'a> {
                         "is in the same month as a date in line {}",
                         same.line
                     ));
-                    return Err(error.help("keep one line for each month, with its highest demand"));
+                    return Err(error.help(ONE_LINE));
                 }
-                (Some(month), Some(load)) => rows.push(Row {
-                    line: cell.line,
-                    month,
-                    load,
-                }),
+                (Some(first), Some(load)) => {
+                    let months = first..first + self.dates[row].map_or(1, Date::months);
+                    rows.extend(months.map(|month| Row {
+                        line: cell.line,
+                        month,
+                        load,
+                    }));
+                }
             }
         }
         if rows.len() < 2 {
@@ -322,11 +486,11 @@ impl<'a> Table<'a> {
                 Error::input("the months are out of order, and some are missing").at_line(line);
             return Err(error.help("check their years, or sort the lines"));
         }
-        let warnings = [
+        let left_out = [
             ("has no demand for", empty),
             ("was read without what looks like a total:", summaries),
         ];
-        let warnings = warnings
+        let left_out = left_out
             .into_iter()
             .filter(|(_, labels)| !labels.is_empty())
             .map(|(what, labels)| {
@@ -335,11 +499,8 @@ impl<'a> Table<'a> {
                     .map(|label| format!("{} in line {}", quoted(&label.text), label.line));
                 format!("the forecast {what} {}", each.join(", "))
             });
-        Ok(Sheet {
-            column: demand.name(),
-            rows,
-            warnings: warnings.collect(),
-        })
+        warnings.extend(left_out);
+        Ok(rows)
     }
 
     /// Its label may be in the column of the years. One that begins with a digit is a month with a remark.
@@ -349,12 +510,14 @@ impl<'a> Table<'a> {
             .into_iter()
             .chain([self.months])
             .map(|at| &self.all[at][row]);
-        labels.any(|label| {
-            let text = label.text.to_lowercase();
-            Date::of(text.split_whitespace().next().unwrap_or_default()).is_none()
-                && SUMMARIES.iter().any(|word| text.contains(word))
-        })
+        labels.any(is_summary)
     }
+}
+
+fn is_summary(label: &Cell) -> bool {
+    let text = label.text.to_lowercase();
+    Date::of(text.split_whitespace().next().unwrap_or_default()).is_none()
+        && SUMMARIES.iter().any(|word| text.contains(word))
 }
 
 /// A share is none, and neither is a second date, such as the end of the month.
@@ -402,7 +565,7 @@ mod tests {
     }
 
     fn of(text: &str) -> Result<Sheet, Error> {
-        read(text.into(), None, None)
+        read(text.into(), Wanted::default())
     }
 
     const MARCH_AND_APRIL: [(u32, f64); 2] = [(3, 980.0), (4, 1050.0)];
@@ -433,6 +596,77 @@ mod tests {
     }
 
     #[test]
+    fn each_month_of_a_quarter_has_its_peak() {
+        for [first, second] in [
+            ["Q1 2027", "Q2 2027"],
+            ["2027-Q1", "2027Q2"],
+            ["1Q27", "Q2'27"],
+        ] {
+            let sheet = of(&format!("Quarter,Peak req/s\n{first},10\n{second},14")).unwrap();
+            assert_eq!(
+                months(&sheet),
+                [
+                    (1, 10.0),
+                    (2, 10.0),
+                    (3, 10.0),
+                    (4, 14.0),
+                    (5, 14.0),
+                    (6, 14.0)
+                ]
+            );
+        }
+    }
+
+    #[test]
+    fn workloads_have_columns_or_rows_of_their_own() {
+        let read = |text: &str| {
+            let wanted = Wanted {
+                workloads: &["users", "big_buyers"],
+                ..Wanted::default()
+            };
+            let sheet = read(text.into(), wanted).ok()?;
+            let mut each = sheet
+                .by_workload
+                .iter()
+                .map(|(name, rows)| format!("{name} {}", rows[1].load));
+            Some((each.join(", "), sheet.rows.len()))
+        };
+        for (text, parts, totals) in [
+            (
+                "month,users,Big Buyers,total\n2027-03,1,2,3\n2027-04,4,5,9",
+                "users 4, big_buyers 5",
+                0,
+            ),
+            (
+                ",Mar 2027,Apr 2027\nusers,1,4\nbig_buyers,2,5",
+                "users 4, big_buyers 5",
+                0,
+            ),
+            (
+                "month,peak big_buyers (req/s),total\n2027-03,2,3\n2027-04,5,9",
+                "big_buyers 5",
+                2,
+            ),
+            (
+                "month,who,rps\n2027-03,users,1\n2027-03,big_buyers,2\n2027-04,users,4\n2027-04,big_buyers,5",
+                "users 4, big_buyers 5",
+                0,
+            ),
+            (
+                "month,users,peak req/s\n2027-03,9000,3\n2027-04,9900,9",
+                "",
+                2,
+            ),
+        ] {
+            assert_eq!(read(text), Some((parts.to_owned(), totals)), "{text}");
+        }
+        assert_eq!(
+            read("month,who,rps\n2027-03,users,1\n2027-03,bots,2\n2027-04,users,4"),
+            None
+        );
+    }
+
+    #[test]
     fn older_code_pages_are_read() {
         for (encoding, text) in [
             (
@@ -445,7 +679,7 @@ mod tests {
                 "年月,ピーク\n2027年3月,980\n2027年4月,1050",
             ),
         ] {
-            let sheet = read(encoding.encode(text).0.into(), None, None).unwrap();
+            let sheet = read(encoding.encode(text).0.into(), Wanted::default()).unwrap();
             assert_eq!(months(&sheet), MARCH_AND_APRIL, "{text}");
         }
     }
@@ -455,14 +689,33 @@ mod tests {
         let text = "month,low rps,high rps\nMar,1,980\nApr,2,1050";
         let march = Some(calendar::count(2027, 3));
         for column in ["High RPS", "3"] {
-            let sheet = read(text.into(), Some(column), march).unwrap();
+            let sheet = read(
+                text.into(),
+                Wanted {
+                    column: Some(column),
+                    start: march,
+                    workloads: &[],
+                },
+            )
+            .unwrap();
             assert_eq!(
                 (&*sheet.column, months(&sheet)),
                 ("high rps", MARCH_AND_APRIL.into())
             );
         }
         for (column, start) in [(None, march), (Some("rps"), march), (Some("3"), None)] {
-            assert!(read(text.into(), column, start).is_err(), "{column:?}");
+            assert!(
+                read(
+                    text.into(),
+                    Wanted {
+                        column,
+                        start,
+                        workloads: &[]
+                    }
+                )
+                .is_err(),
+                "{column:?}"
+            );
         }
     }
 

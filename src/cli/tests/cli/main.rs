@@ -59,6 +59,7 @@ mod replay;
 mod report;
 #[cfg(unix)]
 mod review;
+mod review_workloads;
 mod scale;
 mod scenario_table;
 mod scenarios;

@@ -173,7 +173,12 @@ impl Figure {
                 let ((x, y), name) = place(&curve.name, SAMPLE_LENGTH + 2.0);
                 let line = vec![(x, y), (x + SAMPLE_LENGTH, y)];
                 let lines = Vec::from_iter((curve.kind != CurveKind::Dots).then_some(line));
-                let sample = series(look(index, curve), &lines, &[], &[(x + SAMPLE_LENGTH / 2.0, y)]);
+                let sample = series(
+                    look(index, curve),
+                    &lines,
+                    &[],
+                    &[(x + SAMPLE_LENGTH / 2.0, y)],
+                );
                 entries.push(html! { (sample) (name) });
             }
         }

@@ -38,7 +38,7 @@ const FOOTER_SIZE: f64 = 17.0;
 /// The space between the parts of a page.
 const GAP: f64 = 16.0;
 /// The largest heights of the notes and of the tiles.
-const MAX_NOTES: f64 = 200.0;
+const MAX_NOTES: f64 = 340.0;
 const MAX_TILES: f64 = 260.0;
 
 const fn across(top: f64, bottom: f64) -> Area {

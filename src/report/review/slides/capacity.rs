@@ -3,8 +3,9 @@
 use super::{Cell, Column, Content, Row, Slide};
 use crate::media::chart::picture::Body;
 use crate::media::chart::plot::{Band, Color, Shade, ValueFormat};
+use crate::review::limit::Limit;
 use crate::review::words::{self, load, resource, whole_percent};
-use crate::review::{costs, dates};
+use crate::review::{bottlenecks, costs, dates};
 use crate::style::Tone;
 use crate::units::{objective_name, only_if, plural, target};
 use crate::words::capital;
@@ -32,14 +33,17 @@ fn utilized(share: f64) -> Cell {
 pub(crate) fn utilization(record: &Review, most: usize) -> Option<Slide> {
     let headroom = record.headroom.as_ref()?;
     let never = only_if(dates::demand(record).is_some(), "not in the forecast");
-    let (peak, first) = (headroom.capacity.own_load, headroom.fills.first()?);
-    let fullest = Vec::from_iter(
-        headroom
-            .fills
-            .iter()
-            .unique_by(|fill| fill.used.node.is_none().then(|| resource(&fill.used).0)),
-    );
-    let rows = fullest.iter().take(most).map(|fill| {
+    let (peak, all) = (headroom.capacity.own_load, bottlenecks::all(record));
+    let first = all.first()?;
+    let fullest = Vec::from_iter(all.iter().unique_by(|it| {
+        it.fill
+            .used
+            .node
+            .is_none()
+            .then(|| resource(&it.fill.used).0)
+    }));
+    let rows = fullest.iter().take(most).map(|found| {
+        let fill = found.fill;
         let (owner, mut kind) = resource(&fill.used);
         kind += only_if(fill.used.node.is_some(), " of the busiest node");
         let scaled = words::today(record, &owner).filter(|size| size.min.is_some());
@@ -54,7 +58,7 @@ pub(crate) fn utilization(record: &Review, most: usize) -> Option<Slide> {
                 plural(costs::running(size).into(), "instance")
             )
         });
-        let date = fill.months.map(|left| dates::when(record, left));
+        let date = found.months.map(|left| dates::when(record, left));
         Row::of([
             Cell::plain(if fill.used.node.is_some() {
                 "nodes".to_owned()
@@ -62,9 +66,10 @@ pub(crate) fn utilization(record: &Review, most: usize) -> Option<Slide> {
                 owner
             }),
             Cell::plain(kind).with_detail(scaled.unwrap_or_default()),
-            utilized(words::busy_today(record, fill)),
-            Cell::plain(load(fill.full_at)),
-            Cell::plain(date.unwrap_or(never.to_owned())),
+            utilized(found.busy),
+            Cell::plain(load(found.full_at)),
+            Cell::plain(date.unwrap_or(never.to_owned()))
+                .with_detail(only_if(found.lacks_room, "no room for more instances").to_owned()),
         ])
     });
 
@@ -73,21 +78,33 @@ pub(crate) fn utilization(record: &Review, most: usize) -> Option<Slide> {
         chain(["service", "resource"].map(Column::text), numbers),
         rows,
     );
-    let (owner, kind) = resource(&first.used);
-    let title = format!(
-        "The bottleneck is `{owner}`, which runs out of {kind} at {}",
-        load(first.full_at)
-    );
+    let (owner, kind) = resource(&first.fill.used);
+    let (loss, is_mixed) = (bottlenecks::loss(record), bottlenecks::is_mixed(record));
+    let when = match first.months {
+        Some(months) if is_mixed => dates::when(record, months),
+        _ => format!("at {}", load(first.full_at)),
+    };
+    let title = format!("The bottleneck is `{owner}`, which runs out of {kind} {when}");
     let about = format!(
-        "today's system with everything up · today's peak is {}",
-        load(peak)
+        "today's system with {} · today's peak is {}{}",
+        loss.map_or("everything up".to_owned(), words::any_lost),
+        load(peak),
+        only_if(
+            is_mixed,
+            " · loads are for today's mix, and dates for each month's"
+        )
     );
+    let limit = Limit::planned(record)
+        .filter(|limit| limit.loss.is_some() == loss.is_some())
+        .or(Limit::all_up(record));
+    let limit = limit
+        .filter(|limit| !limit.is_open && !is_mixed)
+        .map(|limit| limit.load);
     let method = "Each row is the fullest resource of a service. Its utilization was measured at one load, and is extrapolated in \
-        proportion to the load, with autoscalers at their maximum. Cells are yellow from 70 %, where queueing delay rises \
+        proportion to the load, with autoscalers at their maximum and without what its worst loss takes. Cells are yellow from 70 %, where queueing delay rises \
         steeply, and red from 100 %.";
-    let earlier = headroom.limit().filter(|limit| {
-        load(*limit) != load(first.full_at) && *limit < first.full_at && !headroom.is_open()
-    });
+    let earlier =
+        limit.filter(|limit| load(*limit) != load(first.full_at) && *limit < first.full_at);
     let earlier = earlier.map(|limit| {
         format!(
             "Requests queue before a resource is full, so the SLOs are already missed above {}.",
@@ -96,13 +113,9 @@ pub(crate) fn utilization(record: &Review, most: usize) -> Option<Slide> {
     });
     let sooner = fullest
         .iter()
-        .find(|fill| Some(fill.full_at * (1.0 + CAPACITY_ERROR_SHARE)) < headroom.limit());
-    let sooner = sooner.map(|fill| format!("By extrapolation, `{}` is full below that capacity, which may thus be too high for a long peak.", resource(&fill.used).0));
-    let hidden = fullest
-        .iter()
-        .skip(most)
-        .map(|fill| words::busy_today(record, fill))
-        .reduce(f64::max);
+        .find(|fill| Some(fill.full_at * (1.0 + CAPACITY_ERROR_SHARE)) < limit);
+    let sooner = sooner.map(|fill| format!("By extrapolation, `{}` is full below that capacity, which may thus be too high for a long peak.", resource(&fill.fill.used).0));
+    let hidden = fullest.iter().skip(most).map(|it| it.busy).reduce(f64::max);
     let hidden = hidden.map(|busy| {
         format!(
             "All other services are at most {} utilized.",

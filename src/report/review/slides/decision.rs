@@ -2,7 +2,7 @@
 
 use super::{Cell, Column, Content, Row, Slide};
 use crate::review::plan::Plan;
-use crate::review::{dates, deck, fixes, summary, words};
+use crate::review::{conditions, dates, deck, fixes, summary, words};
 use crate::style::Tone;
 use crate::units::{only_if, plural};
 use crate::words::capital;
@@ -46,7 +46,12 @@ fn decision(record: &Review, months: usize, named: usize) -> Slide {
         tiles: summary::tiles(record),
         ..slide
     }
-    .with_notes(summary::conclusions(record))
+    .with_notes(conditions::slos(record))
+    .with_notes(
+        [summary::conclusions(record).join(" ")]
+            .into_iter()
+            .filter(|text| !text.is_empty()),
+    )
     .with_method(METHOD)
 }
 
@@ -58,6 +63,10 @@ pub(in crate::review) fn in_full(record: &Review) -> Slide {
 
 /// The decision on one page, and the whole plan. That has news only if the decision has no room for it.
 pub(super) fn slides(record: &Review) -> Vec<Slide> {
+    // The report has its warnings above the decision.
+    let decision = |record, rows, named| {
+        decision(record, rows, named).with_notes(conditions::warnings(record))
+    };
     let whole = decision(record, usize::MAX, usize::MAX);
     let is_whole = deck::fits(record, &whole);
     let abridged = (1..=DECISION_ROWS)

@@ -3,10 +3,10 @@
 use super::monthly::{Look, MonthlyChart, Series};
 use super::{Cell, Column, Content, Row, Slide};
 use crate::media::chart::plot::Color;
-use crate::review::dates;
 use crate::review::limit::{self, Limit};
 use crate::review::plan::Plan;
 use crate::review::words::{self, load, times};
+use crate::review::{bottlenecks, dates};
 use crate::style::Tone;
 use crate::units::only_if;
 use crate::words::capital;
@@ -15,8 +15,7 @@ use study::internal::timeline_of;
 use study::review::Review;
 
 const METHOD: &str = "Capacity is the highest steady load that meets all SLOs. It was found by simulating each system at \
-    several loads. After a loss, and with the plan, it is accurate to about 5 %. Demand is the daily peak of each month, and all \
-    workloads grow in proportion.";
+    several loads. After a loss, and with the plan, it is accurate to about 5 %. Demand is the daily peak of each month.";
 
 /// A chart by month, or a table if there is no forecast.
 pub(crate) fn slide(record: &Review) -> Option<Slide> {
@@ -44,7 +43,8 @@ pub(crate) fn slide(record: &Review) -> Option<Slide> {
         Some(_) => ", with autoscalers at their maximum",
         None => "; with everything up, autoscalers are at their maximum",
     };
-    let about = format!("capacity is the highest load that meets the SLOs{scaled}");
+    let mix = only_if(bottlenecks::is_mixed(record), " in each month's mix");
+    let about = format!("capacity is the highest load that meets the SLOs{mix}{scaled}");
     let forecast = loads
         .and(dates::forecast(record))
         .map(|text| capital(&text) + ".");
@@ -81,8 +81,23 @@ fn by_month(record: &Review, loads: &[f64], limits: &[Limit]) -> MonthlyChart {
             capacities.collect(),
         ))
     });
+    let by_mix = timeline_of(record)
+        .zip(limits.first())
+        .filter(|_| bottlenecks::is_mixed(record));
+    let by_mix = by_mix.map(|(timeline, limit)| {
+        let each = timeline.months[..loads.len()]
+            .iter()
+            .map(|month| month.capacity_today.unwrap_or(f64::NAN));
+        Series::new(
+            &format!("today's capacity, {}", limit.case()),
+            Look::Line,
+            Color::Ochre,
+            each.collect(),
+        )
+    });
     let levels = limits
         .iter()
+        .filter(|_| !bottlenecks::is_mixed(record))
         .zip([Color::Ochre, Color::Blue])
         .map(|(limit, color)| {
             let name = format!("capacity, {}: {}", limit.case(), limit.text());
@@ -92,7 +107,7 @@ fn by_month(record: &Review, loads: &[f64], limits: &[Limit]) -> MonthlyChart {
     MonthlyChart::new(
         record,
         "requests per second",
-        chain!(staircase, levels, [demand]).collect(),
+        chain!(staircase, by_mix, levels, [demand]).collect(),
     )
 }
 

@@ -4,7 +4,7 @@ use super::{Cell, Column, Content, Row, Slide};
 use crate::media::chart::plot::ValueFormat::Share;
 use crate::review::plan::Plan;
 use crate::review::words::{self, load, metric};
-use crate::review::{dates, fixes, limit, summary};
+use crate::review::{bottlenecks, dates, fixes, limit, summary};
 use crate::style::Tone;
 use crate::units::{
     NOTHING, joined, listed, milliseconds, objective_name, only_if, plural, required,
@@ -85,7 +85,7 @@ pub(crate) fn losses(record: &Review) -> Option<Slide> {
         let name = Cell::new(system, Tone::Heading).with_detail(row.level.clone());
         Row::of(chain(
             [name],
-            cases.iter().map(|case| explained(record, row.row, *case)),
+            cases.iter().map(|case| explained(record, row, *case)),
         ))
     });
     let table = Content::table(
@@ -165,7 +165,7 @@ pub(crate) fn verdict(record: &Review, row: &LoadRow, case: Case) -> (&'static s
 }
 
 /// A miss has its cause, and at today's peak how long it lasts.
-fn explained(record: &Review, row: &LoadRow, case: Case) -> Cell {
+fn explained(record: &Review, &SloRow { row, has_plan, .. }: &SloRow<'_>, case: Case) -> Cell {
     let (text, tone) = verdict(record, row, case);
     let missed = row
         .cells
@@ -173,7 +173,15 @@ fn explained(record: &Review, row: &LoadRow, case: Case) -> Cell {
         .find(|cell| cell.case == case && !cell.trial.holds);
     let is_today = record.peak().is_some_and(|peak| std::ptr::eq(peak, row));
     let recovery = limit::recovery(record, case).filter(|_| is_today);
-    let detail = missed.map(|cell| chain([words::cause(&cell.trial)], recovery).join("; "));
+    let detail = missed.map(|cell| {
+        let is_known =
+            !has_plan && (is_today || !bottlenecks::is_mixed(record)) && cell.trial.lost.is_empty();
+        let overloaded = row
+            .load
+            .filter(|_| is_known)
+            .and_then(|load| bottlenecks::overloaded(record, case, load));
+        chain([overloaded.unwrap_or(words::cause(&cell.trial))], recovery).join("; ")
+    });
     Cell::new(text, tone).with_detail(detail.unwrap_or_default())
 }
 
@@ -302,10 +310,7 @@ pub(crate) fn workloads(record: &Review) -> Option<Slide> {
         Some(found) => words::agreement(found),
         None => "the model was not compared with measurements of the real system".to_owned(),
     };
-    let basis = format!(
-        "All figures are simulated, and all workloads grow in proportion. {}.",
-        capital(&compared)
-    );
+    let basis = format!("All figures are simulated. {}.", capital(&compared));
     let warnings = record.warnings.first().map(|_| {
         format!(
             "The full report has {} about the model and the runs.",

@@ -1,7 +1,6 @@
 //! What a loss leaves: the capacity without an instance, a node or a zone, and how long users suffer from it.
 
-use super::planner::Planner;
-use super::setup::Setup;
+use super::setup::{SUSTAINABLE, Setup};
 use super::timeline::OutageAfterLoss;
 use super::{Case, Cell, Headroom, LoadRow, ReviewPlan};
 use crate::StudyError;
@@ -18,6 +17,7 @@ use crate::trials::follow::Following;
 use crate::trials::loss::Loss;
 use crate::trials::times::Times;
 use clock::{Duration, Instant};
+use itertools::Itertools;
 use model::{Model, Place, ServiceId, Set};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -25,6 +25,8 @@ use serde::{Deserialize, Serialize};
 /// An outage is watched for at most so long, in windows of the second time.
 const MAX_WATCHED: Duration = Duration::from_secs(20 * 60);
 const WINDOW: Duration = Duration::from_secs(5);
+/// The most losses of one kind whose outages are compared, the hardest first.
+const MAX_OUTAGES: usize = 8;
 
 /// The capacity while an instance or a zone is down.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
@@ -76,7 +78,8 @@ pub(super) fn capacities(
                 unaware,
             })
         };
-        let expected = expected_capacity(setup, usage, &model, Some(place)).min(limit);
+        let by_law = expected_capacity(setup, usage, &model, Some(place));
+        let expected = by_law.min(limit);
         let fatal = trial
             .without
             .as_ref()
@@ -85,7 +88,8 @@ pub(super) fn capacities(
             .and_then(|loss| loss.parse::<Loss>().ok())
             .filter(|loss| loss.places(&model).is_ok());
         if let Some(loss) = fatal
-            && let left @ (0.0, _) = capacity_without(setup, &[], &loss, expected.min(own_load))?
+            && let left @ (0.0, _) =
+                capacity_without(setup, &[], Some(&loss), [expected.min(own_load), by_law])?
         {
             add(loss.to_string(), left);
             if place != Survive::Instance || trial.lost.is_empty() {
@@ -95,31 +99,21 @@ pub(super) fn capacities(
         if let Some(loss) = hardest(&model, place, usage, &[]).filter(|_| !headroom.is_open()) {
             add(
                 loss.to_string(),
-                capacity_without(setup, &[], &loss, expected)?,
+                capacity_without(setup, &[], Some(&loss), [expected, by_law])?,
             );
         }
     }
     Ok(found)
 }
 
-/// Today's capacity under the conditions of the plan. After a loss it is an estimate from few runs, which gives way where those of
-/// the plan have met the SLOs at a higher load. No loss adds capacity.
-pub(super) fn planned_for(
-    planner: &Planner<'_>,
-    headroom: &mut Headroom,
-    plan: &ReviewPlan,
-) -> Option<f64> {
-    let (limit, own_load) = (headroom.limit()?, headroom.capacity.own_load);
-    let Some(case) = planner.loss.map(Case::of) else {
-        return Some(limit);
+/// Today's capacity after the loss that the plan is for.
+pub(super) fn planned_for(loss: Option<Survive>, headroom: &Headroom) -> Option<f64> {
+    let Some(case) = loss.map(Case::of) else {
+        return headroom.limit();
     };
-    let loss = headroom
-        .after_loss
-        .iter_mut()
-        .find(|loss| loss.case == case && loss.capacity > 0.0)?;
-    loss.capacity = loss.capacity.max(rounded(planner.carried_by(&[])));
-    loss.months = plan.months_until(loss.capacity / own_load);
-    Some(loss.capacity.min(limit))
+    let mut all = headroom.after_loss.iter();
+    all.find(|loss| loss.case == case && loss.capacity > 0.0)
+        .map(|loss| loss.capacity)
 }
 
 /// The load at which the fullest resource is saturated by the utilization law. A search for a capacity begins there.
@@ -166,27 +160,48 @@ pub(super) fn hardest(
 }
 
 /// The capacity under the conditions of `capacity --without`. If there is none, also the services whose lost instances are
-/// still called.
+/// still called. The search begins at `expected`; `by_law` is the [`expected_capacity`].
 pub(super) fn capacity_without(
     setup: &Setup<'_>,
     changes: &[Set],
-    loss: &Loss,
-    expected: f64,
+    loss: Option<&Loss>,
+    [expected, by_law]: [f64; 2],
 ) -> Result<(f64, Vec<String>), StudyError> {
     let (peak, mut still_called) = (setup.peak.unwrap_or(1.0), Vec::new());
-    let lost = Lost {
-        places: loss.clone(),
-        reaction: None,
+    let model_at = |load: f64| {
+        let model = setup.scaled_out(load / peak, changes)?;
+        match loss.cloned() {
+            Some(places) => Lost {
+                places,
+                reaction: None,
+            }
+            .apply(model),
+            None => Ok(model),
+        }
     };
     let judge_at = |load: f64| {
-        let (runs, judgement) =
-            setup.near_capacity(lost.apply(setup.scaled_out(load / peak, changes)?)?)?;
+        let (runs, judgement) = setup.near_capacity(model_at(load)?)?;
         still_called = unaware(&runs);
         Ok(judgement)
     };
-    let capacity = estimate(expected, judge_at)?.value;
+    let capacity = sustained(
+        setup,
+        [estimate(expected, judge_at)?.value, by_law],
+        model_at,
+    )?;
     still_called.retain(|_| capacity == 0.0);
     Ok((capacity, still_called))
+}
+
+/// A load that has met the SLOs in short runs; or the limit of the utilization law, if a run at that confirms it.
+pub(super) fn sustained(
+    setup: &Setup<'_>,
+    [found, by_law]: [f64; 2],
+    model_at: impl Fn(f64) -> Result<Model, StudyError>,
+) -> Result<f64, StudyError> {
+    let limit = rounded(by_law / SATURATED * SUSTAINABLE);
+    let is_beyond = found > limit && setup.is_at_limit(model_at(limit)?)?;
+    Ok(if is_beyond { limit } else { found })
 }
 
 /// How long each loss hurts with which the SLOs are missed at the `peak`, if they are met with everything up.
@@ -199,16 +214,17 @@ pub(super) fn outages(
         .iter()
         .filter(|cell| !cell.trial.holds && peak.holds(None));
     missed
-        .filter_map(|cell| outage(setup, cell).transpose())
+        .filter_map(|cell| outage(setup, cell, &[]).transpose())
         .collect()
 }
 
-/// How long the loss of a cell hurts at the peak; `None` if it does not.
+/// How long the worst loss of a cell's kind hurts at the peak; `None` if none does. The `spared` lose no single instance.
 pub(super) fn outage(
     setup: &Setup<'_>,
     cell: &Cell,
+    spared: &[ServiceId],
 ) -> Result<Option<OutageAfterLoss>, StudyError> {
-    let Some(loss) = cell
+    let Some(own) = cell
         .trial
         .without
         .as_ref()
@@ -217,8 +233,41 @@ pub(super) fn outage(
         return Ok(None);
     };
     let model = setup.valid(&setup.at(1.0, &[]))?;
+    let places = [Survive::Instance, Survive::Node, Survive::Zone];
+    let kind = places
+        .into_iter()
+        .find(|place| Case::of(*place) == cell.case);
+    let others = kind
+        .into_iter()
+        .flat_map(|kind| kind.losses(&model, &setup.demand.instances));
+    let is_spared = |place| matches!(place, Place::Instance(id, _) if spared.contains(&id));
+    let losses = [own].into_iter().chain(others).unique_by(Loss::to_string);
+    let mut worst: Option<OutageAfterLoss> = None;
+    for loss in losses
+        .filter(|loss| !loss.places(&model).into_iter().flatten().any(is_spared))
+        .take(MAX_OUTAGES)
+    {
+        let length = |it: &Option<OutageAfterLoss>| {
+            it.as_ref().map(|it| it.lasts_s.unwrap_or(f64::INFINITY))
+        };
+        let found = outage_of(setup, &model, (cell.case, &loss))?;
+        if length(&found) > length(&worst) {
+            worst = found;
+        }
+        if length(&worst) == Some(f64::INFINITY) {
+            break;
+        }
+    }
+    Ok(worst)
+}
+
+fn outage_of(
+    setup: &Setup<'_>,
+    model: &Model,
+    (case, loss): (Case, &Loss),
+) -> Result<Option<OutageAfterLoss>, StudyError> {
     let (lead_in, reaction) = (setup.stage.onset.max(WINDOW), setup.stage.length());
-    let moved = moving(&model, &loss.places(&model)?)
+    let moved = moving(model, &loss.places(model)?)
         .unwrap_or_default()
         .min(MAX_WATCHED);
     let watched = moved
@@ -244,7 +293,7 @@ pub(super) fn outage(
         ..Following::default()
     };
     let lasts = setup.bench.follow(
-        loss.at(&model, onset)?,
+        loss.at(model, onset)?,
         &Conditions::default().lasting(times),
         Effort::ONCE,
         following,
@@ -252,7 +301,7 @@ pub(super) fn outage(
     )?[0];
     // An SLO can be missed without any outage, as by a slow tail or degraded responses.
     Ok((lasts != Some(Duration::ZERO)).then(|| OutageAfterLoss {
-        case: cell.case,
+        case,
         without: loss.to_string(),
         lasts_s: lasts.map(Duration::as_secs_f64),
         watched_s: watched.as_secs_f64(),

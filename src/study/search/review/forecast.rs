@@ -18,6 +18,21 @@ pub struct Forecast {
     pub peaks: Vec<(usize, f64)>,
     /// The reserve, as a share of the demand.
     pub margin: Option<f64>,
+    /// If any workload has a forecast of its own: all that have a rate, in the order of the model.
+    pub workloads: Vec<WorkloadForecast>,
+}
+
+/// A workload. Without a `growth` or `factors`, it follows the growth rate or the file of the review.
+#[derive(Clone, Debug)]
+pub struct WorkloadForecast {
+    /// Its name.
+    pub name: String,
+    /// Its requests per second at today's peak.
+    pub load: f64,
+    /// Its own growth rate.
+    pub growth: Option<Growth>,
+    /// Its own multiples of that peak, for each month of the file.
+    pub factors: Option<Vec<f64>>,
 }
 
 /// What was read of a user's forecast.
@@ -59,8 +74,38 @@ impl ReviewPlan {
         self.growth.is_some() || self.forecast.file.is_some() || !self.forecast.peaks.is_empty()
     }
 
-    /// From the start to the horizon, which lies after the last peak unless a file ends with it.
+    /// From the start to the horizon: the sum of all workloads.
     pub(super) fn demand(&self) -> Vec<f64> {
+        let (workloads, mut sums) = (&self.forecast.workloads, self.demand_of(None));
+        if !workloads.is_empty() {
+            let today: f64 = workloads.iter().map(|it| it.load).sum();
+            sums.fill(0.0);
+            for workload in workloads {
+                for (sum, factor) in sums.iter_mut().zip(self.demand_of(Some(workload))) {
+                    *sum += factor * workload.load / today;
+                }
+            }
+        }
+        sums
+    }
+
+    /// By month and workload: its share of all requests, as a multiple of today's. A month is empty if all grow alike.
+    pub(super) fn mixes(&self) -> Vec<Vec<f64>> {
+        let each = Vec::from_iter(
+            self.forecast
+                .workloads
+                .iter()
+                .map(|it| self.demand_of(Some(it))),
+        );
+        let months = self.demand().into_iter().enumerate();
+        months
+            .map(|(month, all)| each.iter().map(|own| own[month] / all).collect())
+            .collect()
+    }
+
+    /// From the start to the horizon, which lies after the last peak unless a file ends with it.
+    pub(super) fn demand_of(&self, workload: Option<&WorkloadForecast>) -> Vec<f64> {
+        let rate = workload.and_then(|it| it.growth).or(self.rate());
         let Forecast { file, peaks, .. } = &self.forecast;
         let horizon = peaks
             .iter()
@@ -68,9 +113,12 @@ impl ReviewPlan {
             .fold(HORIZON_MONTHS, usize::max);
         let usual = match file {
             _ if !self.is_dated() => vec![1.0, MORE],
-            Some(file) => file.factors.clone(),
+            Some(file) => workload
+                .and_then(|it| it.factors.as_ref())
+                .unwrap_or(&file.factors)
+                .clone(),
             None => (0..=horizon)
-                .map(|month| self.rate().map_or(1.0, |growth| growth.after(month as f64)))
+                .map(|month| rate.map_or(1.0, |growth| growth.after(month as f64)))
                 .collect(),
         };
         usual
@@ -87,7 +135,8 @@ impl ReviewPlan {
             .iter()
             .position(|own| *own > factor)
             .filter(|_| self.is_dated());
-        let by_growth = self.rate().and_then(|growth| growth.months_until(factor));
+        let rate = self.rate().filter(|_| self.forecast.workloads.is_empty());
+        let by_growth = rate.and_then(|growth| growth.months_until(factor));
         first
             .map(|month| month as f64)
             .into_iter()

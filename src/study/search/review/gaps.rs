@@ -87,7 +87,7 @@ pub(super) fn not_covered(setup: &Setup<'_>, untried: usize, repeats_own: bool) 
         ),
         (
             true,
-            "growth of data, and another mix of requests: all workloads grow in proportion",
+            "growth of data, and another mix of requests than that of the forecast",
         ),
         (
             true,

@@ -12,7 +12,7 @@ const PERIODS: [(&str, f64); 4] = [
 /// Runs at a higher multiple of the load take too long, and those at a smaller share of it have too few requests.
 const MAX_YEARLY: f64 = 100.0;
 
-/// How fast the load grows: `5%/month`.
+/// How fast the load grows: `5%/month`. Of `2%/month, buyers=8%/month`, it is the rate of the workloads that are not named.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Growth {
     /// The factor of a month; above 0.
@@ -34,10 +34,31 @@ impl Growth {
     }
 }
 
+/// Each rate of a text, with the name of its workload if it has one.
+///
+/// # Errors
+/// Says how to write a rate.
+pub fn growth_rates(text: &str) -> Result<Vec<(Option<&str>, Growth)>, String> {
+    let each = text.split(',').map(|part| match part.split_once('=') {
+        Some((name, rate)) => Ok((Some(name.trim()), Growth::read(rate)?)),
+        None => Ok((None, Growth::read(part)?)),
+    });
+    each.collect()
+}
+
 impl FromStr for Growth {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
+        let of_others = growth_rates(text)?
+            .into_iter()
+            .find(|(name, _)| name.is_none());
+        Ok(of_others.map_or(Self { monthly: 1.0 }, |(_, growth)| growth))
+    }
+}
+
+impl Growth {
+    fn read(text: &str) -> Result<Self, String> {
         let read = || {
             let text = text.replace('−', "-");
             let (share, period) = text.split_once('/')?;
@@ -52,7 +73,7 @@ impl FromStr for Growth {
                 "the load may grow or fall at most {MAX_YEARLY} times in a year"
             )),
             None => Err(
-                "write a share per `week`, `month`, `quarter` or `year`, such as `5%/month` or `-2%/month`"
+                "write a share per `week`, `month`, `quarter` or `year`, such as `5%/month`, `-2%/month` or `buyers=8%/month`"
                     .to_owned(),
             ),
         }

@@ -1,6 +1,6 @@
 //! How far the load can grow: the capacity, and the order in which resources fill.
 
-use super::setup::Setup;
+use super::setup::{SUSTAINABLE, Setup};
 use super::{Case, Fill, Headroom, LoadRow, ReviewPlan};
 use crate::StudyError;
 use crate::record::Verdict;
@@ -8,6 +8,7 @@ use crate::search::assumptions::{Assumed, Ranges};
 use crate::search::bottleneck::{is_consumer, resources};
 use crate::search::capacity::question::CapacityQuestion;
 use crate::search::capacity::{Bottleneck, Capacity, CapacityPlan, Limit, LoadRecord, Resource};
+use crate::search::rounded;
 use crate::search::size::Demand;
 use crate::trials::effort::{Depth, Effort};
 use crate::trials::peak::{scaled_out, scaling};
@@ -79,6 +80,15 @@ pub(super) fn headroom(
     {
         (fills, usage) = self::fills(setup, peak, factor)?;
     }
+    let by_law = fills.iter().find(|fill| fill.used.queue.is_none());
+    let sustainable = by_law.map(|fill| rounded(SUSTAINABLE * fill.full_at));
+    if let Some(load) = sustainable.filter(|load| Some(*load) < capacity.cases[0].capacity)
+        && setup.is_at_limit(setup.scaled_out(load / peak, &[])?)?
+    {
+        let case = &mut capacity.cases[0];
+        (case.capacity, case.low) = (Some(load), case.low.map(|low| low.min(load)));
+    }
+    let limit = self::limit(&capacity);
     if let Some((found, limit)) = capacity.cases[0].bottleneck.as_mut().zip(limit) {
         look_behind_pool(found, &fills, limit);
     }
@@ -127,7 +137,7 @@ fn look_behind_pool(found: &mut Bottleneck, fills: &[Fill], capacity: f64) {
 }
 
 /// The workers and the cores of a service are one resource.
-fn is_same_resource(a: &Bottleneck, b: &Bottleneck) -> bool {
+pub(super) fn is_same_resource(a: &Bottleneck, b: &Bottleneck) -> bool {
     let limit = |of: &Bottleneck| of.limit.filter(|limit| *limit != Limit::Bursts);
     let [own, other] = [a, b].map(|of| {
         (

@@ -38,10 +38,10 @@ pub(super) fn levels(setup: &Setup<'_>, plan: &ReviewPlan) -> Vec<(Level, f64)> 
         vec![(Level::Today, 1.0)]
     };
     // The deck has the busiest month instead, so only the full study needs the horizon.
-    let horizon = plan
-        .demand()
-        .pop()
-        .filter(|factor| *factor != 1.0 && !(plan.skips_risks && plan.is_dated()));
+    let horizon = plan.demand().pop().filter(|factor| {
+        (*factor != 1.0 || !plan.forecast.workloads.is_empty())
+            && !(plan.skips_risks && plan.is_dated())
+    });
     levels.extend(horizon.map(|factor| {
         (
             if plan.is_dated() {
@@ -88,22 +88,19 @@ pub(super) fn busiest(
     record: &Review,
     plan: &Plan,
 ) -> Result<BusiestMonth, StudyError> {
-    let month = planner.demand[..months]
-        .iter()
-        .position_min_by(|a, b| b.total_cmp(a));
-    let month = month.unwrap_or(0);
-    let (factor, system) = (planner.demand[month], planner.system(month));
+    let month = planner.busiest(months);
+    let (load, system) = (planner.demand[month], planner.system(month));
     let is_horizon =
-        factor == planner.horizon() && system == planner.system(planner.demand.len() - 1);
+        load == planner.horizon() && system == planner.system(planner.demand.len() - 1);
     let row = |known: Option<&LoadRow>, changes: &[Set]| match known.filter(|_| is_horizon) {
         Some(known) => Ok(known.clone()),
-        None => row_of(planner.setup, (Level::Grown, factor), changes, |case| {
+        None => row_of(load.setup, (Level::Grown, load.factor), changes, |case| {
             case != Case::Deployment
         }),
     };
     Ok(BusiestMonth {
         month,
-        today: (factor > 1.0)
+        today: (!load.le(&planner.today()))
             .then(|| {
                 row(
                     record

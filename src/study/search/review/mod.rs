@@ -2,7 +2,7 @@
 //!
 //! All parts share one `setup`. `loads`, `headroom` and `risks` ask the searches of `size`, `capacity` and `weakest`;
 //! `after_loss`, `day`, `ramp`, `dependencies` and `overload` have runs of their own. The `planner` has the search of `size` meet the
-//! `forecast`, `savings` finds what can be given back, and `purchases` and `steps` make a `timeline` of both. `recommend` takes the `safeguards`, and has a `proposal` sought for each other concern; the `chooser` measures
+//! `forecast` in the `mix` of each month, `outlook` dates what runs out, `savings` finds what can be given back, and `purchases` and `steps` make a `timeline` of both. `recommend` takes the `safeguards`, and has a `proposal` sought for each other concern; the `chooser` measures
 //! and confirms them with the `gauges`. `needs` sums up the hardware, and `gaps` says what is left open.
 
 mod after_loss;
@@ -13,11 +13,13 @@ mod dependencies;
 pub(crate) mod forecast;
 mod gaps;
 mod gauges;
-mod growth;
+pub(crate) mod growth;
 mod headroom;
 mod loads;
+mod mix;
 mod month;
 mod needs;
+mod outlook;
 mod overload;
 mod plan;
 mod planner;
@@ -62,6 +64,7 @@ use crate::trials::quantity::significant;
 use crate::trials::variant::Variant;
 use gauges::OfCapacity;
 use itertools::Itertools;
+use mix::MonthLoad;
 use model::{Loaded, Set, Template};
 use overload::Surge;
 use planner::Planner;
@@ -129,7 +132,7 @@ pub fn review(
         has_objectives: !setup.is_derived,
         workloads: workloads(&calm)?,
         nodes: nodes(&calm),
-        needs: needs::Bill::new(&setup, []).needs([(1.0, &[]); 2]),
+        needs: needs::Bill::new(&setup, []).needs([(MonthLoad::today(&setup), &[]); 2]),
         system: run.topology.clone(),
         warnings: Vec::from_iter(moves_at_once(loaded)),
         assumptions: Ranges::untried(&[Assumed::new(template, file.sets, loaded)]),
@@ -164,8 +167,15 @@ fn fill(
 ) -> Result<(), StudyError> {
     let progress = setup.bench.progress;
     setup.begin(Part::Loads);
+    let mixes = mix::setups(setup, plan)?;
+    let demand = MonthLoad::all(setup, &mixes, plan);
     for level in loads::levels(setup, plan) {
-        record.loads.push(loads::row(setup, level, &[])?);
+        let horizon = demand.last().filter(|_| level.0 == Level::Grown);
+        record.loads.push(loads::row(
+            horizon.map_or(setup, |load| load.setup),
+            level,
+            &[],
+        )?);
         if let Some(peak) = record.peak() {
             let verdict = if peak.cells[0].trial.holds {
                 "are met"
@@ -178,8 +188,18 @@ fn fill(
     setup.begin(Part::Headroom);
     let mut measured = None;
     if let Some(peak) = setup.peak {
-        let (found, usage, ranges) =
-            headroom::headroom(setup, &record.loads, peak, plan, &mut record.warnings)?;
+        // A capacity says nothing of another mix.
+        let rows = record
+            .loads
+            .iter()
+            .filter(|row| mixes.is_empty() || row.level != Level::Grown);
+        let (found, usage, ranges) = headroom::headroom(
+            setup,
+            &Vec::from_iter(rows.cloned()),
+            peak,
+            plan,
+            &mut record.warnings,
+        )?;
         record.assumptions = ranges.or(record.assumptions.take());
         let row = record.peak().cloned();
         let found = record.headroom.insert(found);
@@ -205,7 +225,7 @@ fn fill(
     setup.begin(Part::Plan);
     let planner = measured
         .as_ref()
-        .map(|(usage, gauge)| add_plan(record, setup, plan, usage, gauge))
+        .map(|(usage, gauge)| add_plan(record, setup, plan, (usage, &demand), gauge))
         .transpose()?;
     if let Some(found) = &record.headroom {
         let busiest = record
@@ -213,7 +233,8 @@ fn fill(
             .iter()
             .flat_map(|timeline| &timeline.busiest)
             .flat_map(|month| &month.today);
-        let rows = Vec::from_iter(record.loads.iter().chain(busiest).cloned());
+        let mut rows = Vec::from_iter(record.loads.iter().chain(busiest).cloned());
+        rows.retain(|row| mixes.is_empty() || row.level != Level::Grown);
         record
             .warnings
             .extend(headroom::contradiction(found, &rows, &setup.model));
@@ -271,10 +292,10 @@ fn add_plan<'a>(
     record: &mut Review,
     setup: &'a Setup<'a>,
     plan: &ReviewPlan,
-    usage: &'a Demand,
+    (usage, demand): (&'a Demand, &[MonthLoad<'a>]),
     gauge: &OfCapacity<'_>,
 ) -> Result<Planner<'a>, StudyError> {
-    let planner = Planner::new(setup, usage, plan, record)?;
+    let planner = Planner::new(setup, (usage, demand), plan, record)?;
     let (last, horizon) = (planner.demand.len() - 1, planner.horizon());
     let gauge = Some(gauge).filter(|_| record.headroom.iter().any(|today| !today.is_open()));
     let mut summary = planner.summary(gauge)?;
@@ -284,10 +305,13 @@ fn add_plan<'a>(
         .filter(|_| !plan.skips_risks && !planner.system(last).is_empty())
     {
         summary.check = Some(loads::row(
-            setup,
-            (row.level, horizon),
+            horizon.setup,
+            (row.level, horizon.factor),
             &planner.system(last),
         )?);
+    }
+    if let Some(headroom) = record.headroom.as_mut().filter(|_| planner.is_mixed()) {
+        planner.date_by_mix(headroom, plan)?;
     }
     let mut timeline = planner.timeline(plan, record)?;
     timeline.busiest = Some(loads::busiest(
@@ -301,10 +325,10 @@ fn add_plan<'a>(
         .zip(planner.loss)
         .and_then(|(peak, loss)| peak.cell(Case::of(loss)));
     if let Some(cell) = after_loss.filter(|cell| cell.trial.holds) {
-        timeline.recovery = after_loss::outage(setup, cell)?;
+        timeline.recovery = after_loss::outage(setup, cell, &planner.spared)?;
     }
-    if let Some((gauge, today)) = gauge.zip(record.headroom.as_mut()) {
-        let today = after_loss::planned_for(&planner, today, plan);
+    if let Some((gauge, today)) = gauge.zip(record.headroom.as_ref()) {
+        let today = after_loss::planned_for(planner.loss, today);
         for (month, capacity) in timeline
             .months
             .iter_mut()
@@ -312,13 +336,22 @@ fn add_plan<'a>(
         {
             month.capacity = capacity;
         }
+        for (month, load) in timeline.months.iter_mut().zip(demand) {
+            month.capacity_today = match load.is_mixed() {
+                true => planner.capacity_after_loss(gauge, (*load, &[]))?,
+                false => today.filter(|_| planner.is_mixed()),
+            };
+        }
     }
     (record.plan, record.timeline) = (Some(summary), Some(timeline));
     record.needs = planner.bill().needs([
         (planner.demand[0], &planner.system(0)),
         (horizon, &planner.system(last)),
     ]);
-    record.advice = proposal::advice(setup.file, &planner.bill().priced(&planner.sets(horizon)));
+    record.advice = proposal::advice(
+        setup.file,
+        &planner.bill().priced(&planner.sets_of(|_| true)),
+    );
     if let Some(day) = &mut record.day {
         day.ramp_with_plan.clone_from(&planner.ramp);
     }
@@ -354,7 +387,11 @@ fn add_studies<'a>(
     }
 
     at_peak.begin(Part::Risks);
+    let known = record.warnings.len();
     record.risks = risks::risks(setup, &mut record.warnings)?;
+    if let Some(timeline) = &mut record.timeline {
+        timeline.warnings_of_risks = record.warnings[known..].to_vec();
+    }
     record.concerns = concerns(record);
     if record.concerns.contains(&Concern::Deployments) {
         record.deployment_causes = loads::deployment_causes(setup)?;
@@ -455,7 +492,12 @@ fn concerns(record: &Review) -> Vec<Concern> {
         });
     let is_short = expected.any(|row| !row.holds(record.survive))
         || record.lags()
-        || months.any(|month| capacity.is_some_and(|capacity| month.load > capacity));
+        || months.any(|month| {
+            month
+                .capacity_today
+                .or(capacity)
+                .is_some_and(|capacity| month.load > capacity)
+        });
     let holds = record.peak().filter(|row| !misses(row));
     let misses_only = |case| {
         let cell = holds.and_then(|row| row.cell(case));

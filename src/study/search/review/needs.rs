@@ -1,5 +1,6 @@
 //! The size and cost of each service and pool of nodes: as it is, as today's load needs it, and as the last load does.
 
+use super::mix::MonthLoad;
 use super::proposal::Proposal;
 use super::setup::Setup;
 use crate::diagnosis::Price;
@@ -65,7 +66,7 @@ impl Footprint {
     }
 }
 
-/// Tells what a changed system costs. Loads are multiples of the peak.
+/// Tells what a changed system costs.
 pub(super) struct Bill<'a> {
     setup: &'a Setup<'a>,
     /// The services whose added workers need no further cores.
@@ -86,6 +87,10 @@ impl<'a> Bill<'a> {
         }
     }
 
+    fn today(&self) -> MonthLoad<'a> {
+        MonthLoad::today(self.setup)
+    }
+
     /// The hardware that some changes add, with autoscalers at their maximum.
     pub(super) fn hardware(&self, sets: &[Set]) -> Price {
         let changed = self.setup.model(sets);
@@ -95,10 +100,10 @@ impl<'a> Bill<'a> {
     }
 
     /// What runs at a load with some changes, beyond what runs at the peak today.
-    pub(super) fn beyond_today(&self, factor: f64, sets: &[Set]) -> Price {
-        let instances = |factor, sets| {
+    pub(super) fn beyond_today(&self, load: MonthLoad<'_>, sets: &[Set]) -> Price {
+        let instances = |load: MonthLoad<'_>, sets| {
             let services = self
-                .footprints(factor, sets)
+                .footprints(load, sets)
                 .into_iter()
                 .filter(|(_, is_zone, _)| !is_zone);
             services
@@ -106,23 +111,28 @@ impl<'a> Bill<'a> {
                 .sum::<u32>()
         };
         Price {
-            instances: instances(factor, sets).saturating_sub(instances(1.0, &[])),
-            cost: self.added((1.0, &[]), (factor, sets)),
+            instances: instances(load, sets).saturating_sub(instances(self.today(), &[])),
+            cost: self.added((self.today(), &[]), (load, sets)),
             ..self.hardware(sets)
         }
     }
 
     /// The cost of all that runs and has a price; `None` if nothing has one, or something without one grows.
-    pub(super) fn total(&self, factor: f64, sets: &[Set]) -> Option<f64> {
+    pub(super) fn total(&self, load: MonthLoad<'_>, sets: &[Set]) -> Option<f64> {
         let today = self
-            .footprints(1.0, &[])
+            .footprints(self.today(), &[])
             .into_iter()
             .filter_map(|(.., footprint)| footprint.running_cost);
-        Some(today.sum::<f64>() + self.added((1.0, &[]), (factor, sets))?).filter(|sum| *sum > 0.0)
+        Some(today.sum::<f64>() + self.added((self.today(), &[]), (load, sets))?)
+            .filter(|sum| *sum > 0.0)
     }
 
     /// How much more one system costs than another; `None` if it has more of something without a price.
-    pub(super) fn added(&self, before: (f64, &[Set]), after: (f64, &[Set])) -> Option<f64> {
+    pub(super) fn added(
+        &self,
+        before: (MonthLoad<'_>, &[Set]),
+        after: (MonthLoad<'_>, &[Set]),
+    ) -> Option<f64> {
         self.added_by_name(before, after)
             .into_iter()
             .map(|(_, cost)| cost)
@@ -132,8 +142,8 @@ impl<'a> Bill<'a> {
     /// The same for each service and zone.
     pub(super) fn added_by_name(
         &self,
-        before: (f64, &[Set]),
-        after: (f64, &[Set]),
+        before: (MonthLoad<'_>, &[Set]),
+        after: (MonthLoad<'_>, &[Set]),
     ) -> Vec<(String, Option<f64>)> {
         let both = self
             .footprints(before.0, before.1)
@@ -152,9 +162,9 @@ impl<'a> Bill<'a> {
     }
 
     /// The needs now and at the horizon.
-    pub(super) fn needs(&self, stages: [(f64, &[Set]); 2]) -> Vec<Need> {
-        let [now, horizon] = stages.map(|(factor, sets)| self.footprints(factor, sets));
-        let each = itertools::izip!(self.footprints(1.0, &[]), now, horizon);
+    pub(super) fn needs(&self, stages: [(MonthLoad<'_>, &[Set]); 2]) -> Vec<Need> {
+        let [now, horizon] = stages.map(|(load, sets)| self.footprints(load, sets));
+        let each = itertools::izip!(self.footprints(self.today(), &[]), now, horizon);
         each.map(|((name, is_zone, today), (.., now), (.., horizon))| Need {
             name,
             is_zone,
@@ -167,18 +177,18 @@ impl<'a> Bill<'a> {
 
     /// Some changes, and the new prices of the machines that they enlarge.
     pub(super) fn priced(&self, sets: &[Set]) -> Vec<Set> {
-        let prices = self
-            .footprints(1.0, &[])
-            .into_iter()
-            .filter_map(|(name, is_zone, today)| {
-                let owner = owner(&name, is_zone);
-                let (path, added) = (
-                    format!("{owner}.price"),
-                    self.surcharge(&owner, today.count, sets),
-                );
-                let price = number(&self.setup.own.sources.value(&path)?)?;
-                (added > 0.0).then(|| Set::new(path, significant(price + added, 6).to_string()))
-            });
+        let prices =
+            self.footprints(self.today(), &[])
+                .into_iter()
+                .filter_map(|(name, is_zone, today)| {
+                    let owner = owner(&name, is_zone);
+                    let (path, added) = (
+                        format!("{owner}.price"),
+                        self.surcharge(&owner, today.count, sets),
+                    );
+                    let price = number(&self.setup.own.sources.value(&path)?)?;
+                    (added > 0.0).then(|| Set::new(path, significant(price + added, 6).to_string()))
+                });
         sets.iter().cloned().chain(prices).collect()
     }
 
@@ -191,10 +201,12 @@ impl<'a> Bill<'a> {
     }
 
     /// The services, and then the zones whose nodes have a size, each with its name and whether it is a zone.
-    fn footprints(&self, factor: f64, sets: &[Set]) -> Vec<(String, bool, Footprint)> {
+    fn footprints(&self, load: MonthLoad<'_>, sets: &[Set]) -> Vec<(String, bool, Footprint)> {
         let (setup, today) = (self.setup, &self.setup.model);
         let changed = sets.first().and_then(|_| setup.model(sets));
-        let model = setup.settled(changed.unwrap_or_else(|| today.clone()), factor);
+        let model = load
+            .setup
+            .settled(changed.unwrap_or_else(|| today.clone()), load.factor);
         let footprint = |name: &String,
                          is_zone,
                          each: Option<f64>,

@@ -1,14 +1,14 @@
 //! The first and the last month of the plan, and the capacity of a planned system.
 
 use super::LoadRow;
-use super::after_loss::{capacity_without, expected_capacity, hardest};
+use super::after_loss::{capacity_without, expected_capacity, hardest, sustained};
 use super::gauges::OfCapacity;
+use super::mix::MonthLoad;
 use super::planner::Planner;
 use super::proposal::{Kind, Proposal};
 use crate::StudyError;
 use crate::search::advice::{Settings, settings};
 use crate::search::cure::listed;
-use crate::search::rounded;
 use crate::search::size::{Survive, Trial};
 use crate::trials::quantity::significant;
 use itertools::Itertools;
@@ -79,13 +79,13 @@ pub struct Saving {
     pub setting: String,
 }
 
-impl Planner<'_> {
+impl<'a> Planner<'a> {
     /// The recommendation for the horizon; `None` if nothing is needed, or nothing helps.
     pub(super) fn proposal(&self) -> Result<Option<Proposal>, StudyError> {
-        let (factor, sets) = (self.horizon(), self.sets(self.horizon()));
-        let mut words = listed(self.clauses(None, factor)?);
-        if self.obstacle(factor).is_none() {
-            words += &format!(", to carry {} req/s", significant(self.load(factor), 3));
+        let (load, sets) = (self.horizon(), self.sets(self.horizon()));
+        let mut words = listed(self.clauses(None, load)?);
+        if self.obstacle(load).is_none() {
+            words += &format!(", to carry {} req/s", significant(load.rate(), 3));
             words.extend(
                 self.loss
                     .map(|place| format!(" with one {} lost", place.name())),
@@ -94,7 +94,7 @@ impl Planner<'_> {
         let fixes = self
             .additions
             .iter()
-            .filter(|addition| addition.factor <= factor)
+            .filter(|addition| addition.load <= load)
             .flat_map(|addition| &addition.fix);
         let warning = self.setup.added_warning(&sets);
         let drawback = fixes
@@ -115,25 +115,25 @@ impl Planner<'_> {
     /// The plan without its `check`. A system without any limit has no `gauge`.
     pub(super) fn summary(&self, gauge: Option<&OfCapacity<'_>>) -> Result<Plan, StudyError> {
         let (bill, now) = (self.bill(), self.demand[0]);
-        let milestone = |lower: Option<f64>, factor: f64| {
-            let (sets, obstacle) = (self.sets(factor), self.obstacle(factor).cloned());
+        let milestone = |lower: Option<MonthLoad<'a>>, load: MonthLoad<'a>| {
+            let (sets, obstacle) = (self.sets(load), self.obstacle(load).cloned());
             let gauge = gauge.filter(|_| obstacle.is_none() && !sets.is_empty());
             Ok::<_, StudyError>(Milestone {
-                load: significant(self.load(factor), 4),
-                changes: self.clauses(None, factor)?,
-                further: self.clauses(lower, factor)?,
+                load: significant(load.rate(), 4),
+                changes: self.clauses(None, load)?,
+                further: self.clauses(lower, load)?,
                 settings: settings(&bill.priced(&sets)),
                 holds: obstacle.is_none(),
                 obstacle,
-                cost: bill.total(factor, &sets),
+                cost: bill.total(load, &sets),
                 capacity: gauge.map_or(Ok(None), |gauge| {
-                    self.capacity_after_loss(gauge, (factor, &sets))
+                    self.capacity_after_loss(gauge, (load, &sets))
                 })?,
             })
         };
         Ok(Plan {
             survives: self.loss,
-            cost_today: bill.total(1.0, &[]),
+            cost_today: bill.total(self.today(), &[]),
             now: milestone(None, now)?,
             horizon: milestone(Some(now), self.horizon())?,
             check: None,
@@ -141,47 +141,47 @@ impl Planner<'_> {
         })
     }
 
-    /// After the loss that the plan is for. The same hardware has one capacity, and it is no lower than a load that the longer
-    /// runs of the plan have met.
+    /// After the loss that the plan is for. The same hardware has one capacity for each mix.
     pub(super) fn capacity_after_loss(
         &self,
         gauge: &OfCapacity<'_>,
-        (factor, sets): (f64, &[Set]),
+        (load, sets): (MonthLoad<'a>, &[Set]),
     ) -> Result<Option<f64>, StudyError> {
-        let hardware = self.hardware(sets);
+        let key = (self.hardware(sets), load.setup.mix.clone());
         if let Some((_, known)) = self
             .known_capacities
             .borrow()
             .iter()
-            .find(|(own, _)| *own == hardware)
+            .find(|(own, _)| *own == key)
         {
             return Ok(*known);
         }
-        let found = self.capacity(gauge, (factor, sets), self.loss)?;
-        let found = found.map(|capacity| capacity.max(rounded(self.carried_by(&hardware))));
-        self.known_capacities.borrow_mut().push((hardware, found));
+        let found = self.capacity(gauge, (load, sets), self.loss)?;
+        self.known_capacities.borrow_mut().push((key, found));
         Ok(found)
     }
 
-    /// The capacity of a system that was sized for a demand, after the hardest loss of a kind.
+    /// The capacity of a system that was sized for a demand, in its mix and after the hardest loss of a kind.
     pub(super) fn capacity(
         &self,
         gauge: &OfCapacity<'_>,
-        (factor, sets): (f64, &[Set]),
+        (load, sets): (MonthLoad<'a>, &[Set]),
         loss: Option<Survive>,
     ) -> Result<Option<f64>, StudyError> {
-        let model = self.setup.scaled_out(factor, sets)?;
-        let expected = expected_capacity(self.setup, self.usage, &model, loss)
-            .min(MAX_EXPECTED * self.load(factor));
-        Ok(
-            match loss.and_then(|place| hardest(&model, place, self.usage, &self.spared)) {
-                Some(loss) => Some(capacity_without(self.setup, sets, &loss, expected)?.0),
-                None => gauge.near(expected, sets)?.map(|found| found.value),
-            },
-        )
-    }
-
-    pub(super) fn load(&self, factor: f64) -> f64 {
-        factor * self.setup.peak.unwrap_or(1.0)
+        let (setup, usage) = (load.setup, self.usage(load));
+        let model = setup.scaled_out(load.factor, sets)?;
+        let by_law = expected_capacity(setup, usage, &model, loss);
+        let expected = by_law.min(MAX_EXPECTED * load.rate());
+        let lost = loss.and_then(|place| hardest(&model, place, usage, &self.spared));
+        if lost.is_some() || load.is_mixed() {
+            return Ok(Some(
+                capacity_without(setup, sets, lost.as_ref(), [expected, by_law])?.0,
+            ));
+        }
+        let found = gauge.near(expected, sets)?;
+        let model_at = |rate: f64| setup.scaled_out(rate / self.today().rate(), sets);
+        found
+            .map(|found| sustained(setup, [found.value, by_law], model_at))
+            .transpose()
     }
 }

@@ -1,7 +1,10 @@
 //! Walks through the demands of all months, from the lowest to the highest, and has the search of `size` add what each needs.
 //!
-//! Each demand is tested on the system as it is planned so far, so nothing is bought twice, or before a month needs it.
+//! Each demand is tested on the system as it is planned so far, so nothing is bought twice, or before a month needs it. A
+//! month inherits the purchases of the months in which no workload is higher.
 
+use super::after_loss::expected_capacity;
+use super::mix::{MonthLoad, merged};
 use super::proposal::Proposal;
 use super::ramp::Rise;
 use super::setup::Setup;
@@ -27,35 +30,37 @@ const MAX_FIX_SEARCHES: u32 = 2;
 const MAX_RAISES: u32 = 8;
 
 /// What is needed from some demand on.
-pub(super) struct Addition {
-    /// That demand, as a multiple of the peak.
-    pub(super) factor: f64,
+pub(super) struct Addition<'a> {
+    /// That demand.
+    pub(super) load: MonthLoad<'a>,
     pub(super) sets: Vec<Set>,
     /// `None` for amounts of resources.
     pub(super) fix: Option<Proposal>,
     pub(super) is_for_ramp: bool,
 }
 
-/// Sizes a system for a series of demands, which are multiples of its peak.
+type KnownCapacity = ((Vec<Set>, Vec<f64>), Option<f64>);
+
+/// Sizes a system for a series of demands.
 pub(super) struct Planner<'a> {
     pub(super) setup: &'a Setup<'a>,
-    /// What the peak keeps busy.
-    pub(super) usage: &'a Demand,
+    /// What today's peak keeps busy.
+    usage: &'a Demand,
     /// By month.
-    pub(super) demand: Vec<f64>,
+    pub(super) demand: Vec<MonthLoad<'a>>,
     pub(super) margin: f64,
     pub(super) loss: Option<Survive>,
     pub(super) spared: Vec<ServiceId>,
     /// Whether a lost instance breaks the SLOs, with the plan as without it.
     pub(super) is_unprotected: bool,
     /// By rising demand.
-    pub(super) additions: Vec<Addition>,
+    pub(super) additions: Vec<Addition<'a>>,
     /// By month: what of today's system is given back.
     pub(super) reductions: Vec<Vec<Set>>,
-    /// The capacities after the loss that have been measured, each with its hardware.
-    pub(super) known_capacities: RefCell<Vec<(Vec<Set>, Option<f64>)>>,
+    /// The capacities after the loss that have been measured, each with its hardware and its mix.
+    pub(super) known_capacities: RefCell<Vec<KnownCapacity>>,
     /// The demands that nothing was found to carry, each with what still fails.
-    obstacles: Vec<(f64, Trial)>,
+    obstacles: Vec<(MonthLoad<'a>, Trial)>,
     /// The steepest ramp at the horizon.
     pub(super) ramp: Option<Ramp>,
 }
@@ -63,11 +68,11 @@ pub(super) struct Planner<'a> {
 impl<'a> Planner<'a> {
     pub(super) fn new(
         setup: &'a Setup<'a>,
-        usage: &'a Demand,
+        (usage, demand): (&'a Demand, &[MonthLoad<'a>]),
         plan: &ReviewPlan,
         record: &Review,
     ) -> Result<Self, StudyError> {
-        let mut planner = Self::buying(setup, usage, plan, record)?;
+        let mut planner = Self::buying(setup, (usage, demand), plan, record)?;
         let after_loss = record.peak().and_then(|row| row.cell(Case::Instance));
         planner.is_unprotected =
             planner.loss.is_none() && after_loss.is_some_and(|cell| !cell.trial.holds);
@@ -78,12 +83,12 @@ impl<'a> Planner<'a> {
     /// Plans for the loss that was asked for. Without one, it plans for that of an instance where spare ones help.
     fn buying(
         setup: &'a Setup<'a>,
-        usage: &'a Demand,
+        (usage, demand): (&'a Demand, &[MonthLoad<'a>]),
         plan: &ReviewPlan,
         record: &Review,
     ) -> Result<Self, StudyError> {
         let planned = |loss, spared| {
-            let (demand, margin) = (plan.demand(), plan.forecast.margin());
+            let (demand, margin) = (demand.to_vec(), plan.forecast.margin());
             let mut planner = Self {
                 setup,
                 usage,
@@ -124,65 +129,91 @@ impl<'a> Planner<'a> {
             .unwrap_or(with_loss))
     }
 
-    /// What is bought for a demand.
-    pub(super) fn sets(&self, factor: f64) -> Vec<Set> {
-        latest(
-            self.additions
-                .iter()
-                .filter(|addition| addition.factor <= factor)
-                .flat_map(|addition| &addition.sets),
-        )
+    pub(super) fn today(&self) -> MonthLoad<'a> {
+        MonthLoad::today(self.setup)
     }
 
-    pub(super) fn obstacle(&self, factor: f64) -> Option<&Trial> {
+    /// Whether the mix of the workloads changes.
+    pub(super) fn is_mixed(&self) -> bool {
+        self.demand.iter().any(|load| load.is_mixed())
+    }
+
+    /// What the peak keeps busy in the mix of a demand.
+    pub(super) fn usage(&self, load: MonthLoad<'a>) -> &'a Demand {
+        if load.is_mixed() {
+            &load.setup.demand
+        } else {
+            self.usage
+        }
+    }
+
+    /// What is bought for a demand.
+    pub(super) fn sets(&self, load: MonthLoad<'_>) -> Vec<Set> {
+        self.sets_of(|addition| addition.load <= load)
+    }
+
+    /// What some additions buy together.
+    pub(super) fn sets_of(&self, counts: impl Fn(&Addition<'_>) -> bool) -> Vec<Set> {
+        let own = self.additions.iter().filter(|addition| counts(addition));
+        merged(own.flat_map(|it| it.sets.iter().map(|set| (it.fix.is_none(), set))))
+    }
+
+    pub(super) fn obstacle(&self, load: MonthLoad<'_>) -> Option<&Trial> {
         self.obstacles
             .iter()
-            .find(|(own, _)| *own == factor)
+            .find(|(own, _)| *own == load)
             .map(|(_, trial)| trial)
     }
 
-    pub(super) fn horizon(&self) -> f64 {
+    pub(super) fn horizon(&self) -> MonthLoad<'a> {
         self.demand[self.demand.len() - 1]
     }
 
-    fn highest(&self) -> f64 {
-        self.demand.iter().copied().fold(0.0, f64::max)
+    /// The first of so many months in which the fullest resource of today's system is fullest.
+    pub(super) fn busiest(&self, months: usize) -> usize {
+        let strains = self.demand[..months].iter().map(|load| {
+            load.rate() / expected_capacity(load.setup, self.usage(*load), &self.setup.model, None)
+        });
+        strains.position_min_by(|a, b| b.total_cmp(a)).unwrap_or(0)
+    }
+
+    fn highest(&self) -> MonthLoad<'a> {
+        self.demand[self.busiest(self.demand.len())]
     }
 
     /// Runs of a ramp are long, so each month has one only if the autoscalers lag today or at the highest demand.
     fn plan(&mut self, lags: bool) -> Result<(), StudyError> {
-        let rise = Rise::steepest(self.setup)?;
+        let today = Rise::steepest(self.setup)?;
+        let of_mix = |load: MonthLoad<'_>| match load.is_mixed() {
+            true if today.is_some() => Rise::steepest(load.setup),
+            _ => Ok(None),
+        };
         (self.additions, self.obstacles) = Default::default();
         let mut searches = MAX_FIX_SEARCHES;
-        for factor in self
-            .demand
-            .clone()
-            .into_iter()
-            .sorted_by(f64::total_cmp)
+        let rising = self.demand.clone().into_iter();
+        for load in rising
+            .sorted_by(|a, b| a.factor.total_cmp(&b.factor))
             .dedup()
         {
-            self.carry(factor, &mut searches)?;
-            if let Some(rise) = rise.as_ref().filter(|_| lags) {
-                self.keep_up(rise, factor)?;
+            self.carry(load, &mut searches)?;
+            if lags && let Some(rise) = of_mix(load)?.as_ref().or(today.as_ref()) {
+                self.keep_up(rise, load)?;
             }
         }
-        for (rise, factor) in rise
-            .iter()
-            .cartesian_product([self.highest(), self.horizon()].into_iter().dedup())
-        {
-            let ramp = self
-                .ramp
-                .insert(rise.run(self.setup, factor, &self.sets(factor))?);
-            if ramp.keeps_up == Some(false) && !lags {
-                return self.plan(true);
+        for load in [self.highest(), self.horizon()].into_iter().dedup() {
+            if let Some(rise) = of_mix(load)?.as_ref().or(today.as_ref()) {
+                let ramp = rise.run(load.setup, load.factor, &self.sets(load))?;
+                if self.ramp.insert(ramp).keeps_up == Some(false) && !lags {
+                    return self.plan(true);
+                }
             }
         }
         Ok(())
     }
 
     /// Tests the instances that run at a demand, under that demand and the reserve.
-    pub(super) fn tester(&self, factor: f64, changes: &[Set]) -> Tester<'a> {
-        let setup = self.setup;
+    pub(super) fn tester(&self, load: MonthLoad<'a>, changes: &[Set]) -> Tester<'a> {
+        let MonthLoad { setup, factor } = load;
         let sets = [
             changes,
             &setup.timed(factor),
@@ -198,7 +229,7 @@ impl<'a> Planner<'a> {
     pub(super) fn knobs(
         &self,
         tester: &Tester<'_>,
-        factor: f64,
+        load: MonthLoad<'a>,
         of: impl Fn(Running<'_>) -> Vec<SizedKnob>,
     ) -> Vec<SizedKnob> {
         let Some((written, model)) = &tester.bench.loaded(&[]).zip(tester.model(&[])) else {
@@ -208,7 +239,7 @@ impl<'a> Planner<'a> {
             .services
             .iter()
             .enumerate()
-            .map(|(id, service)| self.setup.work.wanted(id, service, factor));
+            .map(|(id, service)| load.setup.work.wanted(id, service, load.factor));
         of(Running {
             written,
             model,
@@ -217,14 +248,14 @@ impl<'a> Planner<'a> {
     }
 
     /// Adds what a demand needs. If nothing is enough, it adds what the utilization law asks for, and notes what still fails.
-    fn carry(&mut self, factor: f64, searches: &mut u32) -> Result<(), StudyError> {
+    fn carry(&mut self, load: MonthLoad<'a>, searches: &mut u32) -> Result<(), StudyError> {
         // The additions before the first fix that a search has proposed. Such a fix stays only if it leads to a plan.
         let mut before_search = None;
         loop {
-            let planned = self.sets(factor);
-            let tester = self.tester(factor, &planned);
-            let demand = self.usage.times(factor * (1.0 + self.margin));
-            let knobs = self.knobs(&tester, factor, |running| {
+            let planned = self.sets(load);
+            let tester = self.tester(load, &planned);
+            let demand = self.usage(load).times(load.factor * (1.0 + self.margin));
+            let knobs = self.knobs(&tester, load, |running| {
                 running.additions(&tester.bench, &demand)
             });
             let mut search = Search::knowing(&tester, &knobs, demand);
@@ -235,18 +266,18 @@ impl<'a> Planner<'a> {
             };
             if let Some(enough) = enough {
                 let cheapest = search.improve(enough)?;
-                self.add(factor, search.sets(&cheapest), None);
+                self.add(load, search.sets(&cheapest), None);
                 return Ok(());
             }
             let closest = search.sets(search.closest().map_or(&start, |(point, _)| point));
-            let model = self.setup.settled(
-                self.setup
+            let model = load.setup.settled(
+                load.setup
                     .valid(&[&tester.bench.sets[..], &closest].concat())?,
-                factor,
+                load.factor,
             );
-            let tested = tester.test_model(model, Rigor::Thorough, &self.usage.instances)?;
+            let tested = tester.test_model(model, Rigor::Thorough, &self.usage(load).instances)?;
             if tested.trial.holds {
-                self.add(factor, closest, None);
+                self.add(load, closest, None);
                 return Ok(());
             }
             let mut changes = redundancy(&self.setup.bench.with(&planned), &tested.trial);
@@ -255,8 +286,8 @@ impl<'a> Planner<'a> {
                 before_search.get_or_insert(self.additions.len());
                 let running = [
                     closest.clone(),
-                    self.setup
-                        .scaled(factor, &[&planned[..], &closest].concat()),
+                    load.setup
+                        .scaled(load.factor, &[&planned[..], &closest].concat()),
                 ]
                 .concat();
                 changes.extend(other_change(&tester, [&closest, &running], &tested)?);
@@ -266,26 +297,26 @@ impl<'a> Planner<'a> {
                 .iter()
                 .filter_map(|change| Proposal::of(self.setup, change))
             {
-                let sets = self.sets(factor);
+                let sets = self.sets(load);
                 if fix.sets.iter().any(|set| !sets.contains(set))
                     && self.setup.model(&fix.after(&sets)).is_some()
                 {
-                    self.add(factor, fix.sets.clone(), Some(fix));
+                    self.add(load, fix.sets.clone(), Some(fix));
                 }
             }
             if self.additions.len() == known {
                 self.additions.truncate(before_search.unwrap_or(known));
-                self.add(factor, search.sets(&start), None);
-                self.obstacles.push((factor, tested.trial));
+                self.add(load, search.sets(&start), None);
+                self.obstacles.push((load, tested.trial));
                 *searches = 0;
                 return Ok(());
             }
         }
     }
 
-    fn add(&mut self, factor: f64, sets: Vec<Set>, fix: Option<Proposal>) {
+    fn add(&mut self, load: MonthLoad<'a>, sets: Vec<Set>, fix: Option<Proposal>) {
         self.additions.push(Addition {
-            factor,
+            load,
             sets,
             fix,
             is_for_ramp: false,
@@ -293,14 +324,14 @@ impl<'a> Planner<'a> {
     }
 
     /// Raises the minimums of the autoscalers that lag behind a rise, if that is enough.
-    fn keep_up(&mut self, rise: &Rise, factor: f64) -> Result<(), StudyError> {
+    fn keep_up(&mut self, rise: &Rise, load: MonthLoad<'a>) -> Result<(), StudyError> {
         let mut sets = Vec::new();
         for _ in 0..=MAX_RAISES {
-            let all = [self.sets(factor), sets.clone()].concat();
-            let ramp = rise.run(self.setup, factor, &all)?;
+            let all = [self.sets(load), sets.clone()].concat();
+            let ramp = rise.run(load.setup, load.factor, &all)?;
             if ramp.keeps_up == Some(true) {
                 self.additions.push(Addition {
-                    factor,
+                    load,
                     sets,
                     fix: None,
                     is_for_ramp: true,
@@ -314,7 +345,8 @@ impl<'a> Planner<'a> {
                     .iter()
                     .find_position(|service| service.name == name)?;
                 let scale = service.autoscale.as_ref()?;
-                let unaided = (factor * self.usage.instances.get(id)? / SATURATED).ceil() as u32;
+                let unaided =
+                    (load.factor * self.usage(load).instances.get(id)? / SATURATED).ceil() as u32;
                 let count = scale.min.midpoint(unaided + 1).max(scale.min + 1);
                 (count <= scale.max).then(|| instances(service, count, 0))
             });
@@ -334,7 +366,7 @@ impl<'a> Planner<'a> {
         let tested = self
             .obstacle(highest)
             .is_none()
-            .then(|| tester.test(&[], Rigor::Quick, &self.usage.instances));
+            .then(|| tester.test(&[], Rigor::Quick, &self.usage(highest).instances));
         Ok(tested
             .transpose()?
             .flatten()

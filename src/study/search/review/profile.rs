@@ -64,6 +64,16 @@ impl Rates {
         })
     }
 
+    /// With each workload's share in the mix of a setup.
+    pub(super) fn in_mix(mut self, setup: &Setup<'_>) -> Self {
+        let each = self.0.iter_mut().zip(&setup.model.workloads);
+        let rated = each.filter(|(_, workload)| workload.source.rate().is_some());
+        rated
+            .zip(&setup.mix)
+            .for_each(|((rate, _), share)| *rate *= share);
+        self
+    }
+
     pub(super) fn total(&self) -> f64 {
         self.0.iter().sum()
     }

@@ -1,12 +1,12 @@
 //! Turns what each demand needs into purchases with dates and costs.
 
+use super::mix::{MonthLoad, merged};
 use super::needs::{Bill, stated_cores};
 use super::planner::{Addition, Planner};
 use super::timeline::*;
 use super::{Review, ReviewPlan};
 use crate::StudyError;
 use crate::measure::exhausted::QUEUEING;
-use crate::search::advice::latest;
 use crate::search::rounded;
 use crate::search::size::{Supply, Survive, Unit};
 use itertools::Itertools;
@@ -15,12 +15,12 @@ use model::{Model, Set, Sharing};
 /// The changes of one resource, or one fix.
 #[derive(Clone)]
 struct Item<'a> {
-    addition: &'a Addition,
+    addition: &'a Addition<'a>,
     resource: Option<(String, PurchasedUnit)>,
     sets: Vec<Set>,
 }
 
-impl Planner<'_> {
+impl<'p> Planner<'p> {
     pub(super) fn timeline(
         &self,
         plan: &ReviewPlan,
@@ -29,39 +29,42 @@ impl Planner<'_> {
         let (setup, bill) = (self.setup, self.bill());
         let misses = record.peak().is_some_and(|row| !row.cells[0].trial.holds);
         let (mut months, mut purchases, mut owned) = (Vec::new(), Vec::new(), Vec::<Item>::new());
-        for (month, &factor) in self.demand.iter().enumerate() {
+        for (month, &load) in self.demand.iter().enumerate() {
             let (system, peak) = (self.system(month), plan.forecast.peak(month));
             months.push(PlannedMonth {
                 month: plan
                     .start
                     .filter(|_| plan.is_dated())
                     .map(|start| start.after(month as f64)),
-                load: rounded(self.load(factor)),
+                load: rounded(load.rate()),
                 peak,
-                cost: bill.total(factor, &system),
+                cost: bill.total(load, &system),
                 saved: bill
-                    .added((factor, &self.sets(factor)), (factor, &system))
+                    .added((load, &self.sets(load)), (load, &system))
                     .map_or(0.0, f64::abs),
                 capacity: None,
-                holds: self.obstacle(factor).is_none(),
-                obstacle: self.obstacle(factor).cloned(),
+                capacity_today: None,
+                holds: self.obstacle(load).is_none(),
+                obstacle: self.obstacle(load).cloned(),
             });
-            owned.retain(|item| item.addition.factor <= factor);
-            let mut new = self.items(factor);
+            let is_kept =
+                |item: &Item<'_>, load| self.items(load).iter().any(|it| it.sets == item.sets);
+            owned.retain(|item| is_kept(item, load));
+            let mut new = self.items(load);
             new.retain(|item| owned.iter().all(|own| own.sets != item.sets));
             let last = |item: &Item<'_>| {
                 self.demand[month..]
                     .iter()
-                    .position(|later| *later < item.addition.factor)
+                    .position(|later| !is_kept(item, *later))
                     .map(|count| month + count - 1)
             };
             for group in grouped(new, |a, b| last(a) == last(b)) {
-                let Some(mut purchase) = self.purchase(factor, &owned, &group)? else {
+                let Some(mut purchase) = self.purchase(load, &owned, &group)? else {
                     continue;
                 };
                 let is_overloaded = misses
                     && self
-                        .utilization(factor, &owned, &group[0], None)?
+                        .utilization(load, &owned, &group[0], None)?
                         .is_none_or(|share| share >= QUEUEING);
                 (purchase.first, purchase.last) = (month, last(&group[0]));
                 purchase.reason = match month {
@@ -73,7 +76,9 @@ impl Planner<'_> {
                             PurchaseReason::Loss
                         }
                     }
-                    _ if peak.is_some() || purchase.last.is_some() => PurchaseReason::Peak,
+                    _ if peak.is_some() || purchase.last.is_some() && !self.is_mixed() => {
+                        PurchaseReason::Peak
+                    }
                     _ => PurchaseReason::Growth,
                 };
                 purchases.push(purchase);
@@ -96,6 +101,24 @@ impl Planner<'_> {
                 .collect(),
             months,
             purchases,
+            savings: self.dated_savings(),
+            workloads: plan
+                .forecast
+                .workloads
+                .iter()
+                .map(|workload| PlannedWorkload {
+                    name: workload.name.clone(),
+                    has_forecast: workload.growth.is_some() || workload.factors.is_some(),
+                    loads: plan
+                        .demand_of(Some(workload))
+                        .iter()
+                        .map(|factor| rounded(factor * workload.load))
+                        .collect(),
+                })
+                .collect(),
+            fills: self
+                .fills_after_loss(record.headroom.as_ref().map_or(&[], |it| &it.fills), plan)?,
+            warnings_of_risks: Vec::new(),
             steps: self.steps()?,
             busiest: None,
             recovery: None,
@@ -107,16 +130,16 @@ impl Planner<'_> {
     /// What a demand needs beyond a lower one, or beyond today's system, in words.
     pub(super) fn clauses(
         &self,
-        lower: Option<f64>,
-        factor: f64,
+        lower: Option<MonthLoad<'p>>,
+        load: MonthLoad<'p>,
     ) -> Result<Vec<String>, StudyError> {
         let (owned, new): (Vec<_>, Vec<_>) = self
-            .items(factor)
+            .items(load)
             .into_iter()
-            .partition(|item| Some(item.addition.factor) <= lower);
+            .partition(|item| Some(item.addition.load) <= lower);
         let (before, after) = (
-            self.running(lower.unwrap_or(1.0), &owned)?,
-            self.running(factor, &self.items(factor))?,
+            self.running(lower.unwrap_or(self.today()), &owned)?,
+            self.running(load, &self.items(load))?,
         );
         Ok(grouped(new, |_, _| true)
             .iter()
@@ -131,12 +154,12 @@ impl Planner<'_> {
         )
     }
 
-    fn items(&self, factor: f64) -> Vec<Item<'_>> {
+    fn items(&self, load: MonthLoad<'p>) -> Vec<Item<'_>> {
         let mut items = Vec::new();
         for addition in self
             .additions
             .iter()
-            .filter(|addition| addition.factor <= factor)
+            .filter(|addition| addition.load <= load)
         {
             let resource =
                 |set: &Set| resource(&self.setup.model, set).filter(|_| addition.fix.is_none());
@@ -151,45 +174,45 @@ impl Planner<'_> {
         items
     }
 
-    fn running(&self, factor: f64, items: &[Item<'_>]) -> Result<Model, StudyError> {
-        Ok(self.setup.settled(self.setup.valid(&sets(items))?, factor))
+    fn running(&self, load: MonthLoad<'p>, items: &[Item<'_>]) -> Result<Model, StudyError> {
+        Ok(load
+            .setup
+            .settled(self.setup.valid(&sets(items))?, load.factor))
     }
 
     /// `None` if it changes nothing at this demand, as a minimum below what an autoscaler runs anyway.
     fn purchase(
         &self,
-        factor: f64,
+        load: MonthLoad<'p>,
         owned: &[Item<'_>],
         group: &[Item<'_>],
     ) -> Result<Option<Purchase>, StudyError> {
         let (item, all) = (&group[0], [owned, group].concat());
-        let (before, after) = (self.running(factor, owned)?, self.running(factor, &all)?);
+        let (before, after) = (self.running(load, owned)?, self.running(load, &all)?);
         let amount = item.amount(&before, &after);
-        let is_needed = item.addition.factor == factor
+        let is_needed = item.addition.load == load
             || amount.as_ref().is_none_or(|amount| amount.to > amount.from);
         Ok(is_needed.then_some(Purchase {
             first: 0,
             last: None,
             change: item.words(&before, &after),
             amount: amount.filter(|amount| amount.to > amount.from),
-            cost: self
-                .bill()
-                .added((factor, &sets(owned)), (factor, &sets(&all))),
+            cost: self.bill().added((load, &sets(owned)), (load, &sets(&all))),
             reason: PurchaseReason::Growth,
-            utilization: self.utilization(factor, owned, item, self.loss)?,
+            utilization: self.utilization(load, owned, item, self.loss)?,
         }))
     }
 
     fn utilization(
         &self,
-        factor: f64,
+        load: MonthLoad<'p>,
         owned: &[Item<'_>],
         item: &Item<'_>,
         loss: Option<Survive>,
     ) -> Result<Option<f64>, StudyError> {
-        let model = self.running(factor, owned)?;
+        let model = self.running(load, owned)?;
         let share = |supply: Supply| {
-            self.usage.utilization_at_loss(
+            self.usage(load).utilization_at_loss(
                 &model,
                 supply,
                 loss.filter(|_| !self.spared.contains(&supply.service)),
@@ -198,7 +221,7 @@ impl Planner<'_> {
         Ok(item
             .supply(&model)
             .and_then(share)
-            .map(|share| factor * share))
+            .map(|share| load.factor * share))
     }
 }
 
@@ -355,10 +378,8 @@ fn grouped<'a>(
 
 /// What a higher demand needs replaces what a lower one does.
 fn sets(items: &[Item<'_>]) -> Vec<Set> {
-    latest(
-        items
-            .iter()
-            .sorted_by(|a, b| a.addition.factor.total_cmp(&b.addition.factor))
-            .flat_map(|item| &item.sets),
-    )
+    let rising = items
+        .iter()
+        .sorted_by(|a, b| a.addition.load.factor.total_cmp(&b.addition.load.factor));
+    merged(rising.flat_map(|item| item.sets.iter().map(|set| (item.resource.is_some(), set))))
 }

@@ -65,7 +65,7 @@ impl Rise {
             [fixed_warmup(model), model.run.duration].map(|time| Instant::ZERO + time);
         let points = corners(model)
             .into_iter()
-            .flat_map(|time| Rates::around(model, time).map(|rates| (time, rates)));
+            .flat_map(|time| Rates::around(model, time).map(|rates| (time, rates.in_mix(setup))));
         let rises = points
             .tuple_windows()
             .filter_map(|((from, low), (to, high))| {

@@ -4,8 +4,11 @@
 //! breaks the SLOs.
 
 use super::Saving;
+use super::mix::MonthLoad;
 use super::planner::Planner;
-use super::timeline::{NotSized, NotSizedReason};
+use super::timeline::{
+    NotSized, NotSizedReason, Purchase, PurchaseReason, PurchasedAmount, PurchasedUnit,
+};
 use crate::StudyError;
 use crate::measure::exhausted::QUEUEING;
 use crate::search::advice::latest;
@@ -15,7 +18,7 @@ use crate::trials::quantity::number;
 use itertools::Itertools;
 use model::Set;
 
-impl Planner<'_> {
+impl<'a> Planner<'a> {
     /// By month, what neither it nor a later one needs. Nothing is given back only to be bought again.
     pub(super) fn find_reductions(&self) -> Result<Vec<Vec<Set>>, StudyError> {
         let mut by_month = vec![Vec::new(); self.demand.len()];
@@ -23,39 +26,50 @@ impl Planner<'_> {
             || self
                 .demand
                 .iter()
-                .any(|factor| self.obstacle(*factor).is_some())
+                .any(|load| self.obstacle(*load).is_some())
         {
             return Ok(by_month);
         }
-        let mut current = Vec::new();
+        let (mut current, mut alone) = (Vec::new(), vec![None; self.demand.len()]);
         for (month, reductions) in by_month.iter_mut().enumerate() {
-            if month == 0 || self.highest_from(month) < self.highest_from(month - 1) {
-                current = self.fewer(self.highest_from(month), current)?;
+            let highest = self.highest_from(month);
+            if let [only] = highest[..] {
+                if month == 0 || highest != self.highest_from(month - 1) {
+                    current = self.fewer(self.demand[only], current)?;
+                }
+            } else {
+                for &one in &highest {
+                    if alone[one].is_none() {
+                        alone[one] = Some(self.fewer(self.demand[one], Vec::new())?);
+                    }
+                }
+                let each = highest.iter().filter_map(|one| alone[*one].clone());
+                current = each.reduce(common).unwrap_or_default();
             }
             reductions.clone_from(&current);
         }
         // A month before a higher one has fewer purchases, which have not been tested with the reductions yet.
-        let by_falling_demand =
-            (0..by_month.len()).sorted_by(|a, b| self.demand[*b].total_cmp(&self.demand[*a]));
+        let by_falling_demand = (0..by_month.len())
+            .sorted_by(|a, b| self.demand[*b].factor.total_cmp(&self.demand[*a].factor));
         let mut tested = Vec::new();
         for month in by_falling_demand {
-            let (factor, highest) = (self.demand[month], self.highest_from(month));
-            let system = [self.sets(factor), by_month[month].clone()].concat();
-            if by_month[month].is_empty()
-                || self.sets(factor) == self.sets(highest)
-                || tested.contains(&system)
+            let (load, highest) = (self.demand[month], self.highest_from(month));
+            let system = [self.sets(load), by_month[month].clone()].concat();
+            let covers = |one: &usize| {
+                load <= self.demand[*one] && self.sets(load) == self.sets(self.demand[*one])
+            };
+            if by_month[month].is_empty() || highest.iter().any(covers) || tested.contains(&system)
             {
                 continue;
             }
             let tester = Tester {
                 max_losses: 1,
-                ..self.tester_of_savings(factor, &system)
+                ..self.tester_of_savings(load, &system)
             };
-            let found = tester.test(&[], Rigor::Quick, &self.usage.instances)?;
+            let found = tester.test(&[], Rigor::Quick, &self.usage(load).instances)?;
             if !found.is_some_and(|found| found.trial.holds) {
                 // They then wait for the highest month, with whose purchases they have been tested.
-                let until = (month..by_month.len()).find(|later| self.demand[*later] == highest);
-                by_month[..until.unwrap_or(month + 1)].fill(Vec::new());
+                by_month[..highest[0].max(month + 1)].fill(Vec::new());
             }
             tested.push(system);
         }
@@ -63,23 +77,30 @@ impl Planner<'_> {
     }
 
     /// A saving must not cost the system its spare instances, even if the plan is for everything up.
-    fn tester_of_savings(&self, factor: f64, changes: &[Set]) -> Tester<'_> {
+    fn tester_of_savings(&self, load: MonthLoad<'a>, changes: &[Set]) -> Tester<'_> {
         Tester {
             survive: self.loss.or(Some(Survive::Instance)),
-            ..self.tester(factor, changes)
+            ..self.tester(load, changes)
         }
     }
 
-    fn highest_from(&self, month: usize) -> f64 {
-        self.demand[month..].iter().copied().fold(0.0, f64::max)
+    /// The months from this one on that no other of them exceeds; of equal ones, the last.
+    fn highest_from(&self, month: usize) -> Vec<usize> {
+        let (all, later) = (&self.demand, month..self.demand.len());
+        let is_covered = |one: usize| {
+            later
+                .clone()
+                .any(|other| all[one] < all[other] || other > one && all[one] == all[other])
+        };
+        later.clone().filter(|one| !is_covered(*one)).collect()
     }
 
     /// The reductions for a demand, if they go beyond the `known` ones; or else those. They leave nothing so busy that requests
     /// queue after the model's largest loss, so that no saving gives up what the plan was not asked for.
-    fn fewer(&self, factor: f64, known: Vec<Set>) -> Result<Vec<Set>, StudyError> {
-        let (model, planned) = (&self.setup.model, self.sets(factor));
-        let tester = self.tester_of_savings(factor, &planned);
-        let mut knobs = self.knobs(&tester, factor, |running| running.removals());
+    fn fewer(&self, load: MonthLoad<'a>, known: Vec<Set>) -> Result<Vec<Set>, StudyError> {
+        let (model, planned) = (&self.setup.model, self.sets(load));
+        let tester = self.tester_of_savings(load, &planned);
+        let mut knobs = self.knobs(&tester, load, |running| running.removals());
         let spared = Vec::from_iter(
             self.spared
                 .iter()
@@ -93,33 +114,31 @@ impl Planner<'_> {
                 || planned.iter().any(|set| is_within(&set.path, owner))
                 || buys_nodes && is_within(owner, "zones"))
         });
-        let mut search = Search::knowing(&tester, &knobs, self.usage.times(factor));
+        let mut search = Search::knowing(&tester, &knobs, self.usage(load).times(load.factor));
         let largest = if model.zones.len() > 1 {
             Survive::Zone
         } else {
             Survive::Node
         };
         let start = search.by_utilization(QUEUEING, Some(largest));
-        if !self.saves_more(factor, &search.sets(&start), &known) {
+        if !self.saves_more(load, &search.sets(&start), &known) {
             return Ok(known);
         }
         let found = search.ascend(start)?.map(|enough| search.sets(&enough));
         Ok(found
-            .filter(|found| self.saves_more(factor, found, &known))
+            .filter(|found| self.saves_more(load, found, &known))
             .unwrap_or(known))
     }
 
     /// Whether some reductions include the `known` ones, and cost less. Without prices, fewer machines are enough.
-    fn saves_more(&self, factor: f64, reductions: &[Set], known: &[Set]) -> bool {
+    fn saves_more(&self, load: MonthLoad<'a>, reductions: &[Set], known: &[Set]) -> bool {
         let is_included = |old: &Set| {
             reductions
                 .iter()
                 .any(|new| new.path == old.path && number(&new.value) <= number(&old.value))
         };
-        let [before, after] = [known, reductions].map(|sets| {
-            self.bill()
-                .total(factor, &[&self.sets(factor), sets].concat())
-        });
+        let [before, after] = [known, reductions]
+            .map(|sets| self.bill().total(load, &[&self.sets(load), sets].concat()));
         reductions != known && known.iter().all(is_included) && (before.is_none() || after < before)
     }
 
@@ -137,6 +156,60 @@ impl Planner<'_> {
         let cost = |saving: &Saving| saving.cost.unwrap_or(0.0);
         let each = self.reductions[0].iter().filter_map(|set| self.saving(set));
         each.sorted_by(|a, b| cost(b).total_cmp(&cost(a))).collect()
+    }
+
+    /// All that is given back, each time from the amount of the month before.
+    pub(super) fn dated_savings(&self) -> Vec<Purchase> {
+        let (bill, mut all, mut given) = (self.bill(), Vec::new(), Vec::<Set>::new());
+        for (month, reductions) in self.reductions.iter().enumerate() {
+            let (load, bought) = (self.demand[month], self.sets(self.demand[month]));
+            for set in reductions.iter().filter(|set| !given.contains(set)) {
+                let Some(Saving {
+                    name,
+                    is_zone,
+                    from,
+                    to,
+                    ..
+                }) = self.saving(set)
+                else {
+                    continue;
+                };
+                let earlier = given.iter().find(|old| old.path == set.path);
+                let from = earlier
+                    .and_then(|old| self.saving(old))
+                    .map_or(from, |old| old.to);
+                let (unit, noun) = match set.path.ends_with(".min") {
+                    true => (
+                        PurchasedUnit::AutoscalerMinimum,
+                        "as its autoscaler minimum",
+                    ),
+                    false if is_zone => (PurchasedUnit::Nodes, "nodes"),
+                    false => (PurchasedUnit::Instances, "instances"),
+                };
+                let [before, after] =
+                    [&given, reductions].map(|sets| latest(bought.iter().chain(sets)));
+                let costs = bill.added_by_name((load, &before), (load, &after));
+                all.push(Purchase {
+                    first: month,
+                    last: None,
+                    change: format!("scale `{name}` from {from} to {to} {noun}"),
+                    cost: costs
+                        .iter()
+                        .find(|(own, _)| *own == name)
+                        .and_then(|(_, cost)| *cost),
+                    amount: Some(PurchasedAmount {
+                        name,
+                        unit,
+                        from: from.into(),
+                        to: to.into(),
+                    }),
+                    reason: PurchaseReason::Saving,
+                    utilization: None,
+                });
+            }
+            given.clone_from(reductions);
+        }
+        all
     }
 
     /// `None` for the instances with which an autoscaler starts, which only follow its minimum.
@@ -198,4 +271,17 @@ impl Planner<'_> {
             });
         each.collect()
     }
+}
+
+/// What two demands both allow to be given back.
+fn common(own: Vec<Set>, other: Vec<Set>) -> Vec<Set> {
+    let milder = |set: Set| {
+        let same = other.iter().find(|it| it.path == set.path)?;
+        Some(if number(&same.value) > number(&set.value) {
+            same.clone()
+        } else {
+            set
+        })
+    };
+    own.into_iter().filter_map(milder).collect()
 }

@@ -4,10 +4,11 @@
 use super::ReviewPlan;
 use super::autoscaling::Work;
 use crate::StudyError;
-use crate::measure::exhausted::NEARLY_ALL;
-use crate::measure::key::Kind;
+use crate::measure::exhausted::{NEARLY_ALL, SATURATED};
+use crate::measure::key::{Figure, Kind};
 use crate::measure::objectives::{Judgement, Objective, objectives_of};
 use crate::record::RunRecord;
+use crate::record::bottleneck::Bottleneck;
 use crate::record::unit::Unit;
 use crate::search::advice::ModelFile;
 use crate::search::bottleneck::{is_consumer, resources};
@@ -25,7 +26,7 @@ use crate::trials::progress::Progress;
 use crate::trials::quantity::written;
 use crate::trials::times::{self, Times};
 use crate::trials::variant::Variant;
-use model::{Dimension, Loaded, Model, Set, Template};
+use model::{Dimension, Loaded, Model, Set, Source, Template};
 use std::sync::atomic::AtomicUsize;
 use std::sync::atomic::Ordering::Relaxed;
 
@@ -38,6 +39,13 @@ const LONGER_RUNS: f64 = 0.5;
 const FOR_BACKLOG: f64 = 10.0;
 /// A changed model may take so many times the events of today, or of serving all requests.
 const EXPLODES: u64 = 3;
+/// A mix that saturates a resource is measured again at this share of the load, at most so many times.
+const LOWER: f64 = 0.4;
+const MAX_LOWERINGS: usize = 5;
+/// The highest utilization that counts as sustainable. The rest is for the error of its measurement.
+pub(super) const SUSTAINABLE: f64 = 0.99;
+/// A system that loses less of its work than this share sheds no load.
+const NO_SHEDDING: f64 = 0.01;
 
 /// The parts of a review, in their order.
 #[derive(Clone, Copy)]
@@ -100,7 +108,10 @@ pub(super) struct Setup<'a> {
     /// What the peak needs, and what autoscalers see of it.
     pub(super) demand: Demand,
     pub(super) work: Work,
-
+    /// By workload with a rate: its share of the peak, as a multiple of today's. Empty for today's mix.
+    pub(super) mix: Vec<f64>,
+    /// With a mix: the utilization of each resource at the peak.
+    pub(super) busy: Vec<Bottleneck>,
     /// The seconds up to which the limit of an SLO makes runs longer.
     pub(super) max_limit: f64,
     /// The events in a simulated second at the peak.
@@ -140,7 +151,8 @@ impl<'a> Setup<'a> {
             is_derived: false,
             demand: Demand::default(),
             work: Work::default(),
-
+            mix: Vec::new(),
+            busy: Vec::new(),
             max_limit: f64::INFINITY,
             events: f64::INFINITY,
             warmup_s: stage.onset.as_secs_f64(),
@@ -161,6 +173,64 @@ impl<'a> Setup<'a> {
         }
 
         Ok(setup)
+    }
+
+    /// The same peak with other shares of the workloads, whose arrivals must be Poisson or deterministic.
+    pub(super) fn with_mix(&self, mix: Vec<f64>) -> Result<Self, StudyError> {
+        let workloads = self.model.workloads.iter();
+        let rated = workloads.filter_map(|it| Some((it, it.source.rate()?)));
+        let mut steady = self.steady.clone();
+        for ((workload, rate), share) in rated.zip(&mix) {
+            let process = match workload.source {
+                Source::Deterministic(_) => "deterministic",
+                _ => "poisson",
+            };
+            let rate = written(Dimension::Rate, rate * share, 6);
+            let path = format!("workloads.{}.arrivals", workload.name);
+            steady.push(Set::new(path, format!("{{{process}: {{rate: {rate}}}}}")));
+        }
+        // These rates already have the model's own `load`.
+        if let Some((peak, _)) = self.peak.zip(self.own.sources.value("run.load")) {
+            steady.push(Set::new("run.load", written(Dimension::Rate, peak, 6)));
+        }
+        let mut setup = Self {
+            bench: self.bench.clone(),
+            steady,
+            model: self.model.clone(),
+            demand: Demand::default(),
+            work: Work::default(),
+            mix,
+            busy: Vec::new(),
+            stage: self.stage.clone(),
+            parts: 0.into(),
+            ..*self
+        };
+        setup.model = setup.valid(&[])?;
+        let mut factor = 1.0;
+        for _ in 0..MAX_LOWERINGS {
+            let runs = setup.runs(setup.scaled_out(factor, &[])?, Effort::exactly(4))?;
+            setup.demand = Demand::of(&runs).times(1.0 / factor);
+            setup.work = Work::of(&runs).times(1.0 / factor);
+            setup.busy = resources(&runs);
+            let is_saturated = setup.busy.iter().any(|used| used.busy > SATURATED);
+            setup.busy.iter_mut().for_each(|used| used.busy /= factor);
+            if !is_saturated {
+                break;
+            }
+            factor *= LOWER;
+        }
+        Ok(setup)
+    }
+
+    /// Whether a load meets the SLOs only in short runs if it is any higher: a resource is full, and the excess would pile up.
+    pub(super) fn is_at_limit(&self, model: Model) -> Result<bool, StudyError> {
+        // A batch or a closed workload may keep a resource full at any load.
+        if model.workloads.iter().any(|it| it.source.rate().is_none()) {
+            return Ok(false);
+        }
+        let (runs, _) = self.on_average(model)?;
+        Ok(resources(&runs).iter().any(|used| used.busy >= SATURATED)
+            && runs.share(Figure::LostWork) < Some(NO_SHEDDING))
     }
 
     /// Finds what the peak needs, and how long runs have to be.

@@ -1,6 +1,7 @@
 //! The plan from month to month: what changes in each, and the capacity that this gives.
 
 use super::gauges::OfCapacity;
+use super::mix::MonthLoad;
 use super::needs::stated_cores;
 use super::planner::Planner;
 use super::proposal::advice;
@@ -14,16 +15,17 @@ impl Planner<'_> {
     /// One for each month whose system differs from that of the month before.
     pub(super) fn steps(&self) -> Result<Vec<PlanStep>, StudyError> {
         let (bill, mut steps) = (self.bill(), Vec::new());
-        let (mut before, mut earlier_factor) = (Vec::new(), 0.0);
-        for (month, &factor) in self.demand.iter().enumerate() {
+        let (mut before, mut earlier) = (Vec::new(), None);
+        for (month, &load) in self.demand.iter().enumerate() {
             let after = self.system(month);
+            let was_bought = |own: MonthLoad<'_>| earlier.is_some_and(|earlier| own <= earlier);
             if after != before {
                 let fixes = Vec::from_iter(self.additions.iter().filter_map(|addition| {
-                    let is_new = earlier_factor < addition.factor && addition.factor <= factor;
+                    let is_new = !was_bought(addition.load) && addition.load <= load;
                     addition.fix.as_ref().filter(|_| is_new)
                 }));
                 let undone = self.additions.iter().filter_map(|addition| {
-                    let is_over = factor < addition.factor && addition.factor <= earlier_factor;
+                    let is_over = was_bought(addition.load) && !addition.load.le(&load);
                     Some(format!(
                         "no longer needed: {}",
                         addition.fix.as_ref().filter(|_| is_over)?.words
@@ -35,7 +37,7 @@ impl Planner<'_> {
                     .setup
                     .model(&fixed)
                     .map_or_else(|| self.setup.valid(&before), Ok)?;
-                let costs = bill.added_by_name((factor, &before), (factor, &after));
+                let costs = bill.added_by_name((load, &before), (load, &after));
                 let cost = |amount: &PurchasedAmount| match amount.unit {
                     // Instances may need the room of new nodes.
                     PurchasedUnit::Nodes | PurchasedUnit::NodeCores => f64::INFINITY,
@@ -57,10 +59,10 @@ impl Planner<'_> {
                         .map(|fix| fix.words.clone())
                         .chain(undone)
                         .collect(),
-                    cost: bill.added((factor, &before), (factor, &after)),
+                    cost: bill.added((load, &before), (load, &after)),
                 });
             }
-            (before, earlier_factor) = (after, factor);
+            (before, earlier) = (after, Some(load));
         }
         Ok(steps)
     }
@@ -82,28 +84,18 @@ impl Planner<'_> {
             .collect()
     }
 
-    /// The highest load at which the runs of the plan have met the SLOs on some hardware; 0 without any.
-    pub(super) fn carried_by(&self, hardware: &[Set]) -> f64 {
-        let months = self.demand.iter().enumerate();
-        let met = months.filter(|(month, factor)| {
-            self.obstacle(**factor).is_none() && self.hardware(&self.system(*month)) == hardware
-        });
-        met.map(|(_, factor)| self.load(factor * (1.0 + self.margin)))
-            .fold(0.0, f64::max)
-    }
-
     /// By month, after the loss that the plan is for. `today` is the capacity without any change.
     pub(super) fn capacities(
         &self,
         gauge: &OfCapacity<'_>,
         today: Option<f64>,
     ) -> Result<Vec<Option<f64>>, StudyError> {
-        let each = self.demand.iter().enumerate().map(|(month, &factor)| {
+        let each = self.demand.iter().enumerate().map(|(month, &load)| {
             let system = self.system(month);
-            match self.obstacle(factor) {
+            match self.obstacle(load) {
                 Some(_) => Ok(None),
-                None if self.hardware(&system).is_empty() => Ok(today),
-                None => self.capacity_after_loss(gauge, (factor, &system)),
+                None if self.hardware(&system).is_empty() && !load.is_mixed() => Ok(today),
+                None => self.capacity_after_loss(gauge, (load, &system)),
             }
         });
         each.collect()

@@ -42,6 +42,40 @@ pub struct PlanTimeline {
     /// The services whose instances share the partitions of a queue.
     #[serde(default)]
     pub consumers: Vec<PartitionedConsumer>,
+    /// What is given back, in the order of the months. Their costs are negative.
+    #[serde(default)]
+    pub savings: Vec<Purchase>,
+    /// If any workload has a forecast of its own: all that have a rate.
+    #[serde(default)]
+    pub workloads: Vec<PlannedWorkload>,
+    /// For each of the `fills` of the review's `headroom`: what the loss that the plan is for leaves of it.
+    #[serde(default)]
+    pub fills: Vec<FillAfterLoss>,
+    /// The review's `warnings` that come from its study of resilience, and have no bearing on the plan.
+    #[serde(default)]
+    pub warnings_of_risks: Vec<String>,
+}
+
+/// The demand of one workload.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+pub struct PlannedWorkload {
+    /// Its name.
+    pub name: String,
+    /// Whether it has a forecast of its own. The others share one, or stay as they are today.
+    pub has_forecast: bool,
+    /// Its requests per second, for each of the `months`.
+    pub loads: Vec<f64>,
+}
+
+/// A resource of today's system after a loss.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+pub struct FillAfterLoss {
+    /// The share of it that is left, with autoscalers at their maximum.
+    pub left: f64,
+    /// The same with the instances that run at today's peak.
+    pub left_today: f64,
+    /// The months until the demand fills what is left.
+    pub months: Option<f64>,
 }
 
 impl PlanTimeline {
@@ -114,6 +148,9 @@ pub struct PlannedMonth {
     /// The capacity after the loss that the plan `survives`, with autoscalers at their maximum; null if it is not known.
     #[serde(default)]
     pub capacity: Option<f64>,
+    /// The same of today's system, if the mix of the workloads changes. Both are for the mix of this month.
+    #[serde(default)]
+    pub capacity_today: Option<f64>,
     /// Whether the SLOs are met with the reserve, after the loss that the plan `survives`.
     pub holds: bool,
     /// If not: what still fails.
@@ -190,6 +227,8 @@ keywords! {
         Peak = "peak",
         /// An autoscaler does not keep up with the steepest ramp of the day.
         Ramp = "ramp",
+        /// It is given back, as no later month needs it.
+        Saving = "saving",
     }
 }
 

@@ -239,8 +239,12 @@ impl<'a> Ranking<'a> {
             });
         if whys.len().min(shrunk.len()) < order.len() {
             let (count, all) = (whys.len().min(shrunk.len()), order.len());
+            let few = match count {
+                0 => "none".to_owned(),
+                _ => format!("only the worst {count}"),
+            };
             record.warnings.push(format!(
-                "only the worst {count} of {all} weaknesses have both a cause and a smallest size; `--effort` raises that"
+                "{few} of {all} weaknesses have both a cause and a smallest size; `--effort` raises that"
             ));
         }
         for (at, why) in whys {

@@ -1,0 +1,99 @@
+//! What runs out in today's system, and when: after the loss that the plan is for, and with each month's own mix.
+
+use super::after_loss::hardest;
+use super::headroom::is_same_resource;
+use super::mix::MonthLoad;
+use super::planner::Planner;
+use super::timeline::FillAfterLoss;
+use super::{Case, Fill, Headroom, ReviewPlan};
+use crate::StudyError;
+use crate::search::size::{Demand, Survive};
+use crate::trials::conditions::Lost;
+use itertools::Itertools;
+
+impl Planner<'_> {
+    /// For each of today's `fills`.
+    pub(super) fn fills_after_loss(
+        &self,
+        fills: &[Fill],
+        plan: &ReviewPlan,
+    ) -> Result<Vec<FillAfterLoss>, StudyError> {
+        let setup = self.setup;
+        let (today, scaled_out) = (
+            setup.valid(&setup.at(1.0, &[]))?,
+            setup.scaled_out(1.0, &[])?,
+        );
+        let each = fills.iter().map(|fill| {
+            let is_spared = self
+                .spared
+                .iter()
+                .any(|id| today.services[*id].name == fill.used.service);
+            let loss = self.loss.filter(|_| !is_spared);
+            let [left_today, left] =
+                [&today, &scaled_out].map(|model| Demand::left(model, &fill.used, loss));
+            FillAfterLoss {
+                left,
+                left_today,
+                months: self.months_until_full(fill, left, plan),
+            }
+        });
+        Ok(each.collect())
+    }
+
+    /// The months until this share of a resource is in use.
+    fn months_until_full(&self, fill: &Fill, share: f64, plan: &ReviewPlan) -> Option<f64> {
+        if !self.is_mixed() {
+            return plan.months_until(share * fill.full_at / self.today().rate());
+        }
+        let is_full = |load: &MonthLoad<'_>| {
+            let mut own = load.setup.busy.iter();
+            let own = own.find(|used| is_same_resource(used, &fill.used));
+            load.factor * own.unwrap_or(&fill.used).busy > share
+        };
+        self.demand
+            .iter()
+            .position(is_full)
+            .map(|month| month as f64)
+    }
+
+    /// Dates the capacities, which hold only for today's mix, by runs of today's system in each month.
+    pub(super) fn date_by_mix(
+        &self,
+        headroom: &mut Headroom,
+        plan: &ReviewPlan,
+    ) -> Result<(), StudyError> {
+        for fill in &mut headroom.fills {
+            fill.months = self.months_until_full(fill, 1.0, plan);
+        }
+        headroom.months = self.first_miss(None)?;
+        for after in headroom
+            .after_loss
+            .iter_mut()
+            .filter(|it| it.capacity > 0.0)
+        {
+            let places = [Survive::Instance, Survive::Node, Survive::Zone];
+            after.months =
+                self.first_miss(places.into_iter().find(|it| Case::of(*it) == after.case))?;
+        }
+        Ok(())
+    }
+
+    fn first_miss(&self, loss: Option<Survive>) -> Result<Option<f64>, StudyError> {
+        for (month, load) in self.demand.iter().enumerate().dedup_by(|a, b| a.1 == b.1) {
+            let mut model = load.setup.scaled_out(load.factor, &[])?;
+            if let Some(places) =
+                loss.and_then(|it| hardest(&model, it, self.usage(*load), &self.spared))
+            {
+                model = Lost {
+                    places,
+                    reaction: None,
+                }
+                .apply(model)?;
+            }
+            if !load.setup.near_capacity(model)?.1.holds() {
+                return Ok(Some(month as f64));
+            }
+        }
+        Ok(None)
+    }
+}
