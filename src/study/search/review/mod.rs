@@ -337,9 +337,10 @@ fn add_plan<'a>(
             month.capacity = capacity;
         }
         for (month, load) in timeline.months.iter_mut().zip(demand) {
-            month.capacity_today = match load.is_mixed() {
-                true => planner.capacity_after_loss(gauge, (*load, &[]))?,
-                false => today.filter(|_| planner.is_mixed()),
+            month.capacity_today = if load.is_mixed() {
+                planner.capacity_after_loss(gauge, (*load, &[]))?
+            } else {
+                today.filter(|_| planner.is_mixed())
             };
         }
     }

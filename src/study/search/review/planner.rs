@@ -184,9 +184,12 @@ impl<'a> Planner<'a> {
     /// Runs of a ramp are long, so each month has one only if the autoscalers lag today or at the highest demand.
     fn plan(&mut self, lags: bool) -> Result<(), StudyError> {
         let today = Rise::steepest(self.setup)?;
-        let of_mix = |load: MonthLoad<'_>| match load.is_mixed() {
-            true if today.is_some() => Rise::steepest(load.setup),
-            _ => Ok(None),
+        let of_mix = |load: MonthLoad<'_>| {
+            if load.is_mixed() && today.is_some() {
+                Rise::steepest(load.setup)
+            } else {
+                Ok(None)
+            }
         };
         (self.additions, self.obstacles) = Default::default();
         let mut searches = MAX_FIX_SEARCHES;
