@@ -1,9 +1,8 @@
 //! The conditions of a plan, which its decision slide states: the SLOs, the forecasts, the warnings, and what it gives up.
 
-use super::limit::Limit;
 use super::plan::Plan;
 use super::words::{self, load, times};
-use crate::units::{listed, objective_name, only_if, required, three_digits};
+use crate::units::{listed, objective_name, required, three_digits};
 use crate::words::{by_key, capital};
 use itertools::{Itertools, chain};
 use study::internal::{PurchasedUnit, timeline_of};
@@ -58,11 +57,11 @@ pub(super) fn workloads(plan: &Plan<'_>) -> Option<String> {
         let loads = &loads[plan.months()];
         let (first, last) = (loads[0], loads[loads.len() - 1]);
         let highest = loads.iter().copied().fold(0.0, f64::max);
-        match highest > first {
-            true => format!("from {} to {}", three_digits(first), load(highest)),
-            false if last < first => format!("from {} to {}", three_digits(first), load(last)),
-            false => format!("at {}", load(first)),
+        let end = if highest > first { highest } else { last };
+        if load(end) == load(first) {
+            return format!("at {}", load(first));
         }
+        format!("from {} to {}", three_digits(first), load(end))
     };
     let own = own
         .iter()
@@ -78,8 +77,11 @@ pub(super) fn workloads(plan: &Plan<'_>) -> Option<String> {
     );
     let others = match &others[..] {
         [] => String::new(),
+        [only] if only.loads.iter().all_equal() => {
+            format!(" {names} has none, and stays {}.", course(&only.loads))
+        }
         [only] => format!(
-            " {names} has none of its own, and is planned {}.",
+            " {names} follows the rest of the forecast, {}.",
             course(&only.loads)
         ),
         all if all.iter().all(|it| it.loads.iter().all_equal()) => {
@@ -95,31 +97,33 @@ pub(super) fn spared(plan: &Plan<'_>) -> Option<String> {
     let spared = Vec::from_iter(&plan.timeline.spared);
     (!spared.is_empty() && plan.ends.survives.is_some()).then(|| {
         format!(
-            "More instances do not help against a lost one of {}; `--survive instance` plans for that, too.",
+            "The plan leaves out the loss of {}, where spare instances alone do not help; `--survive instance` includes it.",
             words::names_or_count(&spared, "service")
         )
     })
 }
 
-/// The capacity before the first saving and after the last, and the surge that each carries.
+/// The capacity without the savings and with them, and the surge that each carries.
 pub(super) fn risk_of_saving(plan: &Plan<'_>) -> Option<String> {
-    let savings = plan.timeline.savings.iter().map(|saving| saving.first);
-    let month = &plan.timeline.months[savings
-        .filter(|month| plan.months().contains(month))
-        .max()?];
-    let today = Limit::planned(plan.record)?;
-    let (before, after) = (month.capacity_today.unwrap_or(today.load), month.capacity?);
-    (load(before) != load(after)).then(|| {
-        format!(
-            "With the savings, the capacity with {} is {} instead of {}{}. It carries a surge to {} the demand of {}, instead of {}.",
-            today.case(),
+    let (at, before) = plan.timeline.without_savings?;
+    let month = &plan.timeline.months[at];
+    let after = month
+        .capacity
+        .filter(|after| load(*after) != load(before) && *after < before);
+    Some(match after {
+        Some(after) => format!(
+            "The savings lower the capacity{} from {} to {}. It then carries a surge to {} the demand of {}, instead of {}.",
+            words::planned_loss(plan.record),
+            three_digits(before),
             load(after),
-            only_if(today.is_open, "over "),
-            load(before),
             times(after / month.load),
             load(month.load),
             times(before / month.load)
-        )
+        ),
+        None => format!(
+            "The savings do not lower the capacity of {}, which something else limits.",
+            load(month.capacity?)
+        ),
     })
 }
 

@@ -110,10 +110,14 @@ pub(super) fn forecast(record: &Review) -> Option<String> {
     let peaks = months.filter_map(|(at, planned)| {
         Some(format!("{} in {}", times(planned.peak?), month(record, at)))
     });
-    let growth = record
-        .growth
-        .as_ref()
-        .map(|growth| format!("growth of {growth}"));
+    let growth = record.growth.as_ref().map(|growth| {
+        let mut each = growth.split(',').map(|rate| match rate.split_once('=') {
+            Some((name, rate)) => format!("{} for `{}`", rate.trim(), name.trim()),
+            None if growth.contains('=') => format!("{} for the others", rate.trim()),
+            None => rate.to_owned(),
+        });
+        format!("growth of {}", each.join(", "))
+    });
     let basis = listed(chain!(source(record), growth, peaks), 3, ", ")
         .unwrap_or("by the forecast".to_owned());
     let (first, last) = (three_digits(loads[0]), loads.len() - 1);

@@ -328,6 +328,7 @@ fn two_steps(record: &Review, ends: &review::Plan) -> PlanTimeline {
         workloads: Vec::new(),
         fills: Vec::new(),
         warnings_of_risks: Vec::new(),
+        without_savings: None,
     }
 }
 

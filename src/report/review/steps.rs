@@ -128,8 +128,11 @@ impl Plan<'_> {
         let rate = self.timeline.months[step.month].load;
         if step.month > 0 {
             let before = self.timeline.months[step.month - 1].load;
-            if rate <= before && step.amounts.iter().any(|amount| amount.to > amount.from) {
+            let adds = !step.fixes.is_empty() || step.amounts.iter().any(|it| it.to > it.from);
+            if adds && rate <= before && super::bottlenecks::is_mixed(self.record) {
                 return "the mix of requests changes".to_owned();
+            } else if !adds && rate >= before {
+                return "its own load falls".to_owned();
             }
             return format!(
                 "demand {} to {}",

@@ -103,8 +103,7 @@ pub(crate) fn utilization(record: &Review, most: usize) -> Option<Slide> {
     let method = "Each row is the fullest resource of a service. Its utilization was measured at one load, and is extrapolated in \
         proportion to the load, with autoscalers at their maximum and without what its worst loss takes. Cells are yellow from 70 %, where queueing delay rises \
         steeply, and red from 100 %.";
-    let earlier =
-        limit.filter(|limit| load(*limit) != load(first.full_at) && *limit < first.full_at);
+    let earlier = limit.filter(|limit| *limit < (1.0 - CAPACITY_ERROR_SHARE / 2.0) * first.full_at);
     let earlier = earlier.map(|limit| {
         format!(
             "Requests queue before a resource is full, so the SLOs are already missed above {}.",

@@ -336,12 +336,15 @@ fn add_plan<'a>(
         {
             month.capacity = capacity;
         }
-        for (month, load) in timeline.months.iter_mut().zip(demand) {
-            month.capacity_today = if load.is_mixed() {
-                planner.capacity_after_loss(gauge, (*load, &[]))?
-            } else {
-                today.filter(|_| planner.is_mixed())
-            };
+        let saving = timeline.savings.iter().map(|saving| saving.first);
+        if let Some(month) = saving.filter(|month| *month < timeline.budgeted()).max() {
+            let load = demand[month];
+            let capacity = planner.capacity_of(gauge, (load, &planner.sets(load)), today)?;
+            timeline.without_savings = capacity.map(|capacity| (month, capacity));
+        }
+        let mixed = demand.iter().filter(|_| planner.is_mixed());
+        for (month, load) in timeline.months.iter_mut().zip(mixed) {
+            month.capacity_today = planner.capacity_of(gauge, (*load, &[]), today)?;
         }
     }
     (record.plan, record.timeline) = (Some(summary), Some(timeline));

@@ -49,6 +49,7 @@ impl<'p> Planner<'p> {
             });
             let is_kept =
                 |item: &Item<'_>, load| self.items(load).iter().any(|it| it.sets == item.sets);
+            let before = owned.clone();
             owned.retain(|item| is_kept(item, load));
             let mut new = self.items(load);
             new.retain(|item| owned.iter().all(|own| own.sets != item.sets));
@@ -66,6 +67,7 @@ impl<'p> Planner<'p> {
                     && self
                         .utilization(load, &owned, &group[0], None)?
                         .is_none_or(|share| share >= QUEUEING);
+                purchase.utilization = self.utilization(load, &before, &group[0], self.loss)?;
                 (purchase.first, purchase.last) = (month, last(&group[0]));
                 purchase.reason = match month {
                     _ if group[0].addition.is_for_ramp => PurchaseReason::Ramp,
@@ -119,6 +121,7 @@ impl<'p> Planner<'p> {
             fills: self
                 .fills_after_loss(record.headroom.as_ref().map_or(&[], |it| &it.fills), plan)?,
             warnings_of_risks: Vec::new(),
+            without_savings: None,
             steps: self.steps()?,
             busiest: None,
             recovery: None,
@@ -199,7 +202,7 @@ impl<'p> Planner<'p> {
             amount: amount.filter(|amount| amount.to > amount.from),
             cost: self.bill().added((load, &sets(owned)), (load, &sets(&all))),
             reason: PurchaseReason::Growth,
-            utilization: self.utilization(load, owned, item, self.loss)?,
+            utilization: None,
         }))
     }
 

@@ -11,7 +11,7 @@ use crate::search::advice::latest;
 use itertools::Itertools;
 use model::{Model, Set};
 
-impl Planner<'_> {
+impl<'a> Planner<'a> {
     /// One for each month whose system differs from that of the month before.
     pub(super) fn steps(&self) -> Result<Vec<PlanStep>, StudyError> {
         let (bill, mut steps) = (self.bill(), Vec::new());
@@ -94,11 +94,23 @@ impl Planner<'_> {
             let system = self.system(month);
             match self.obstacle(load) {
                 Some(_) => Ok(None),
-                None if self.hardware(&system).is_empty() && !load.is_mixed() => Ok(today),
-                None => self.capacity_after_loss(gauge, (load, &system)),
+                None => self.capacity_of(gauge, (load, &system), today),
             }
         });
         each.collect()
+    }
+
+    /// The same for one system.
+    pub(super) fn capacity_of(
+        &self,
+        gauge: &OfCapacity<'_>,
+        (load, sets): (MonthLoad<'a>, &[Set]),
+        today: Option<f64>,
+    ) -> Result<Option<f64>, StudyError> {
+        if self.hardware(sets).is_empty() && !load.is_mixed() {
+            return Ok(today);
+        }
+        self.capacity_after_loss(gauge, (load, sets))
     }
 }
 

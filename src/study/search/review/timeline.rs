@@ -45,6 +45,9 @@ pub struct PlanTimeline {
     /// What is given back, in the order of the months. Their costs are negative.
     #[serde(default)]
     pub savings: Vec<Purchase>,
+    /// The last month of the budget in which something is given back, and the `capacity` that it would have without any saving.
+    #[serde(default)]
+    pub without_savings: Option<(usize, f64)>,
     /// If any workload has a forecast of its own: all that have a rate.
     #[serde(default)]
     pub workloads: Vec<PlannedWorkload>,
@@ -172,7 +175,7 @@ pub struct Purchase {
     pub cost: Option<f64>,
     /// Why it is needed.
     pub reason: PurchaseReason,
-    /// The utilization of the resource in the first month without it, right after the loss and without the reserve. It is
+    /// The utilization of the resource in the first month with the purchases of the month before, right after the loss and without the reserve. It is
     /// extrapolated in proportion to the load, so it can exceed 1.
     pub utilization: Option<f64>,
 }
