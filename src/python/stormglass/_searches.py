@@ -206,7 +206,7 @@ class Searches:
     def review(
         self,
         *,
-        growth: Texts | None = None,
+        growth: str | None = None,
         peak: Texts = (),
         demand: AnyPath | None = None,
         demand_column: str | None = None,
@@ -249,7 +249,7 @@ class Searches:
         """
         asked = request(
             "review",
-            growth=", ".join(texts(() if growth is None else growth)) or None,
+            growth=optional(growth),
             peak=texts(peak),
             demand=demand,
             demand_column=demand_column,

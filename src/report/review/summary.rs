@@ -367,9 +367,18 @@ pub(super) fn capacity(record: &Review) -> Option<Tile> {
     let higher = all_up.filter(|all_up| {
         planned
             .as_ref()
-            .is_some_and(|limit| limit.load < all_up.load)
+            .is_some_and(|limit| limit.text() != all_up.text())
     });
-    let higher = higher.map(|limit| format!("{} with everything up", limit.text()));
+    let higher = higher.map(|limit| {
+        let is_lower = planned
+            .as_ref()
+            .is_some_and(|after| after.load > limit.load);
+        format!(
+            "{} with everything up{}",
+            limit.text(),
+            only_if(is_lower && !limit.is_open, ", lower only by chance")
+        )
+    });
     let date = listed(chain(date, bottleneck), 2, ", ");
     Some(Tile {
         name: "Capacity today",

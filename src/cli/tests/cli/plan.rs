@@ -195,7 +195,8 @@ fn the_plan_and_its_patch_are_the_same_without_the_study_of_risks() {
     for key in ["timeline", "settings"] {
         assert_eq!(with[key], without[key]);
     }
-    assert_eq!(with["settings"], json!({"services.web.instances": 4}));
+    // The patch has what the peak needs: over four instances for 41.6 requests a second, and one to lose.
+    assert_eq!(with["settings"]["services.web.instances"], 6);
     assert_eq!(without["dependencies"], json!([]));
     assert!(without["runs"].as_u64() < with["runs"].as_u64());
     // Three instances do not carry 32 requests a second.

@@ -29,7 +29,7 @@ pub(crate) fn slide(record: &Review) -> Option<Slide> {
     let all_up = Limit::all_up(record).filter(|all_up| {
         planned
             .as_ref()
-            .is_some_and(|limit| limit.load < all_up.load)
+            .is_some_and(|limit| limit.text() != all_up.text())
     });
     let limits = Vec::from_iter(chain(planned, all_up));
     let loads = dates::demand(record);

@@ -194,13 +194,13 @@ fn check_media(record: &Review, headroom: &Headroom) {
         words::resource(&first.used),
         words::resource(named.unwrap())
     );
-    for place in ["html", "headroom", "system"] {
-        assert!(
-            media[place].contains(&words::whole_percent(first.used.busy)),
-            "{place}"
-        );
+    assert!(media["system"].contains(&words::whole_percent(first.used.busy)));
+    let left = study::internal::timeline_of(record).unwrap().fills[0].left;
+    for place in ["html", "headroom"] {
+        let busy = words::whole_percent(first.used.busy / left);
+        assert!(media[place].contains(&busy), "{place}");
     }
-    assert!(media["headroom"].contains(&load(first.full_at)));
+    assert!(media["headroom"].contains(&load(first.full_at * left)));
     let plan = Plan::of(record).unwrap();
     if let Some(spend) = plan
         .spend(plan.months())
