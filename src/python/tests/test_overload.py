@@ -31,7 +31,7 @@ def test_the_plugin_wastes_no_work(command: Command, root: Path) -> None:
     assert run["metrics"]["users.availability"]["mean"] == pytest.approx(200 / 750, rel=0.03)
 
 
-def test_a_layer_sees_the_request_and_the_queue(tmp_path: Path) -> None:
+def test_a_layer_sees_the_request_and_the_queue() -> None:
     seen: list[stormglass.Call] = []
 
     class Watch(stormglass.Policy):
@@ -39,12 +39,11 @@ def test_a_layer_sees_the_request_and_the_queue(tmp_path: Path) -> None:
             if outcome == "success":
                 seen.append(call)
 
-    (tmp_path / "m.yaml").write_text(MODEL)
     changes = {
         "run": "{duration: 1s, warmup: 0s, replications: 1}",
         "services.store.admission": "{custom: {implementation: watch}}",
     }
-    stormglass.load(tmp_path / "m.yaml").with_(changes, policies={"watch": Watch}).run()
+    stormglass.Model.from_yaml(MODEL).with_(changes, policies={"watch": Watch}).run()
     assert max(call.queue_length or 0 for call in seen) == 15
     assert 0.06 <= max(call.queue_age or 0 for call in seen) <= 0.08
     for call in seen:

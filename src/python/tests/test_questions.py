@@ -46,6 +46,9 @@ def test_the_same_json(shop: Model, command: Command, line: str) -> None:
     code = 3 if "--under-faults" in line else 0  # The change is for the worse.
     expected = json.loads(command(*line.split(), "shop.yaml", "--format", "json", code=code).stdout)
     result = CASES[line](shop)
+    if "context" in expected:
+        # Settings that are given as models have no command line.
+        expected["context"]["command"] = None
     assert result.data | {"wall_s": 0} == expected | {"wall_s": 0}
     assert not Path("output").exists()
     assert any(result.save().iterdir())

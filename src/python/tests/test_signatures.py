@@ -70,6 +70,9 @@ def test_arguments_and_defaults(command: Command, question: str) -> None:
     if question == "diagnose":
         # `with` is a keyword of Python.
         expected["others"] = keys["with"]["default"]
+    if question == "rank":
+        # An empty list is sent as null.
+        expected["setting"] = []
     method, _ = QUESTIONS[question]
     found = {
         name: [] if it.default in ((), it.empty) else it.default

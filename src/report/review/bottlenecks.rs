@@ -56,7 +56,7 @@ pub(super) fn all(record: &Review) -> Vec<Bottleneck<'_>> {
         Bottleneck {
             fill,
             busy: words::busy_today(record, fill) / after.map_or(1.0, |after| after.left_today),
-            full_at: fill.full_at * after.map_or(1.0, |after| after.left),
+            full_at: after.map_or(fill.full_at, |after| after.full_at),
             months: no_room.or(months),
             lacks_room: no_room.is_some(),
         }

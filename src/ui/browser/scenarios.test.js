@@ -106,14 +106,14 @@ withModel("edits are kept as a setting and as a scenario, and the ticked ones ma
   };
   await keep(text => text.replace("[{timeout", "[fallback, {timeout"), "soft landing", "setting");
   await keep(text => `${text}faults: [{at: 5s, for: 2s, crash: {service: pay}}]\n`, "pay down", "scenario");
-  assert.deepEqual([await ticks("settings"), await ticks("scenarios")], [["larger", "soft landing"], ["fraud down", "pay down"]]);
-  assert.ok((await page.inputValue("#text")).startsWith(PAY));
+  assert.deepEqual([await ticks("settings"), await ticks("scenarios")], [["soft landing", "larger"], ["pay down", "fraud down"]]);
+  assert.ok((await page.inputValue("#text")).startsWith(PAY.split("scenarios:")[0]));
   await page.getByRole("checkbox", { name: "larger" }).uncheck();
   await page.locator("#scenarios-table th", { hasText: "larger" }).waitFor({ state: "detached" });
   await sees(page, "#scenarios-table", "soft landing");
   const [file] = await Promise.all([page.waitForEvent("download"), press(page, "Download it as Markdown")]);
   await savedRun(page, folder);
-  const flags = ["--setting", "soft landing", "--scenario", "fraud down", "--scenario", "pay down", "--as-assumed", "--format", "markdown"];
+  const flags = ["--setting", "soft landing", "--scenario", "pay down", "--scenario", "fraud down", "--as-assumed", "--format", "markdown"];
   const tables = text => text.split("\n").filter(line => line.startsWith("|"));
   const record = tables(readFileSync(await file.path(), "utf8"));
   assert.deepEqual(record, tables(stormglass(folder, "compare", "model.yaml", ...flags)));

@@ -59,7 +59,7 @@ let waitingEdits = 0;
  * @param {object} request
  * @param {import("./scenario.js").Subject} about
  * @param {AskOptions & {render?: string[]}} [options]
- * @returns {Promise<{result: Results[Name], report?: string, error?: undefined} | {error: Failure}>}
+ * @returns {Promise<{result: Results[Name], report?: string, markdown?: string, error?: undefined} | {error: Failure}>}
  */
 export async function askAbout(name, request, about, { render, ...options } = {}) {
   const files = { ...about.files, [about.name]: about.text };

@@ -195,7 +195,7 @@ fn check_media(record: &Review, headroom: &Headroom) {
         words::resource(named.unwrap())
     );
     assert!(media["system"].contains(&words::whole_percent(first.used.busy)));
-    let left = study::internal::timeline_of(record).unwrap().fills[0].left;
+    let left = study::internal::timeline_of(record).unwrap().fills[0].left_today;
     for place in ["html", "headroom"] {
         let busy = words::whole_percent(first.used.busy / left);
         assert!(media[place].contains(&busy), "{place}");

@@ -32,7 +32,7 @@ impl Planner<'_> {
             let [left_today, left] =
                 [&today, &scaled_out].map(|model| Demand::left(model, &fill.used, loss));
             FillAfterLoss {
-                left,
+                full_at: left * fill.full_at,
                 left_today,
                 months: self.months_until_full(fill, left, plan),
             }

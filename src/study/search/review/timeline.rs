@@ -73,9 +73,9 @@ pub struct PlannedWorkload {
 /// A resource of today's system after a loss.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct FillAfterLoss {
-    /// The share of it that is left, with autoscalers at their maximum.
-    pub left: f64,
-    /// The same with the instances that run at today's peak.
+    /// The load at which what is left of it is full, with autoscalers at their maximum.
+    pub full_at: f64,
+    /// The share of it that is left of the instances that run at today's peak.
     pub left_today: f64,
     /// The months until the demand fills what is left.
     pub months: Option<f64>,

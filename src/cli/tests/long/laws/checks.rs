@@ -406,6 +406,11 @@ fn slides_show_known_loads(subject: &Subject, review: &Value, findings: &mut Fin
     if case["capacity"].is_null() {
         known.extend([&case["low"], &case["high"]]);
     }
+    known.extend(
+        list(&review["timeline"]["fills"])
+            .iter()
+            .map(|fill| &fill["full_at"]),
+    );
     known.extend(list(&review["loads"]).iter().map(|row| &row["load"]));
     for slide in ["decision", "demand", "headroom", "latency_load"] {
         for digits in numbers_before(&subject.read(&format!("review/{slide}.svg")), "/s") {
