@@ -47,8 +47,10 @@ def test_the_same_json(shop: Model, command: Command, line: str) -> None:
     expected = json.loads(command(*line.split(), "shop.yaml", "--format", "json", code=code).stdout)
     result = CASES[line](shop)
     if "context" in expected:
-        # Settings that are given as models have no command line.
-        expected["context"]["command"] = None
+        # Python spells the setting of the same command in its own way.
+        expected["context"]["command"] = expected["context"]["command"].replace(
+            "once:policies.patient.retry.attempts=1", "'once: policies.patient.retry.attempts=1'"
+        )
     assert result.data | {"wall_s": 0} == expected | {"wall_s": 0}
     assert not Path("output").exists()
     assert any(result.save().iterdir())
