@@ -121,8 +121,10 @@ pub(super) fn risk_of_saving(plan: &Plan<'_>) -> Option<String> {
             times(before / month.load)
         ),
         None => format!(
-            "The savings do not lower the capacity of {}, which something else limits.",
-            load(month.capacity?)
+            "After the last saving ({}), the capacity{} is {} the demand, and no lower than without the savings.",
+            plan.date(at),
+            words::planned_loss(plan.record),
+            times(month.capacity? / month.load)
         ),
     })
 }

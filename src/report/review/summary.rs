@@ -9,7 +9,7 @@ use crate::style::Tone;
 use crate::units::{joined, listed, only_if, plural, quoted, significant};
 use crate::words::capital;
 use itertools::{Itertools, chain};
-use study::internal::{PurchasedUnit, studied_at};
+use study::internal::{PurchasedUnit, studied_at, timeline_of};
 use study::review::{Case, Concern, LoadRow, Review, ReviewOutcome};
 
 /// A large number, and what it means.
@@ -355,10 +355,17 @@ pub(super) fn capacity(record: &Review) -> Option<Tile> {
             only_if(words::has_autoscalers(record), ", fully scaled out")
         )
     });
-    let date = planned
-        .as_ref()
-        .and_then(|limit| limit.months)
-        .map(|left| format!("exceeded {}", dates::when(record, left)));
+    let date = planned.as_ref().and_then(|limit| limit.months).map(|left| {
+        let month = timeline_of(record).and_then(|plan| plan.months.get(left as usize));
+        match month.and_then(|month| month.capacity_today) {
+            Some(then) => format!(
+                "{} it is {}, and exceeded",
+                dates::when(record, left),
+                load(then)
+            ),
+            None => format!("exceeded {}", dates::when(record, left)),
+        }
+    });
     let first = bottlenecks::all(record).into_iter().next();
     let bottleneck = first
         .filter(|_| all_up.as_ref().is_some_and(|limit| !limit.is_open))

@@ -97,6 +97,14 @@ pub(crate) fn utilization(record: &Review, most: usize) -> Option<Slide> {
     let limit = Limit::planned(record)
         .filter(|limit| limit.loss.is_some() == loss.is_some())
         .or(Limit::all_up(record));
+    let missed = limit.as_ref().and_then(|limit| limit.months);
+    let missed = missed.filter(|month| is_mixed && first.months.is_none_or(|full| *month < full));
+    let missed = missed.map(|month| {
+        format!(
+            "Requests queue before a resource is full, so the SLOs are already missed {}.",
+            dates::when(record, month)
+        )
+    });
     let limit = limit
         .filter(|limit| !limit.is_open && !is_mixed)
         .map(|limit| limit.load);
@@ -124,7 +132,7 @@ pub(crate) fn utilization(record: &Review, most: usize) -> Option<Slide> {
     Some(
         Slide::new("headroom", title, about, table)
             .with_method(method)
-            .with_notes(chain!(earlier, sooner, hidden)),
+            .with_notes(chain!(earlier, missed, sooner, hidden)),
     )
 }
 
