@@ -20,7 +20,7 @@ const MAX_WORKLOADS: usize = 3;
 /// The fullest queue gets a panel from so many messages on. Fewer may just be those that consumers work on.
 const MIN_BACKLOG: f64 = 50.0;
 /// The letters of a line of text.
-const COLUMNS: usize = 60;
+const SPARKLINE_LETTERS: usize = 60;
 /// From this spread on, degraded responses get a panel, and text prefers a rate to other panels.
 const MIN_SPREAD: f64 = 0.02;
 
@@ -271,7 +271,7 @@ impl<'a> OverTime<'a> {
         } else {
             f64::max
         };
-        let columns = COLUMNS.min(lines[0].len());
+        let columns = SPARKLINE_LETTERS.min(lines[0].len());
         doc.drawing(&WIDE, |page| {
             let mut line = |name: &str, text: String| {
                 page.line(

@@ -18,7 +18,7 @@ const MAX_FACTOR: f64 = 100.0;
 /// A forecast gets a warning if its first month differs from the model by this factor.
 const SURPRISING: f64 = 1.5;
 /// The same for its first line, in whichever month, if its heading has no unit.
-const SUSPICIOUS: f64 = 3.0;
+const MAX_FACTOR_WITHOUT_UNIT: f64 = 3.0;
 
 impl ReviewRequest {
     /// Adds the start and the forecast to a plan. Returns the warnings.
@@ -214,7 +214,7 @@ fn divide(
             "the column `{}` was read as multiples of today's peak of {own:.1} req/s",
             sheet.column
         ));
-    } else if !sheet.has_unit && differs(load / own, SUSPICIOUS) {
+    } else if !sheet.has_unit && differs(load / own, MAX_FACTOR_WITHOUT_UNIT) {
         warnings.push(format!("the column `{}` has no unit, and was read as req/s, although its {load} is far from today's {own:.1}", sheet.column));
     }
     let totals = factors(sheet.rows, (start, own), "", warnings)?;

@@ -5,6 +5,7 @@ mod cell;
 mod column;
 mod demand;
 mod sheet;
+mod table;
 #[cfg(feature = "files")]
 mod workbook;
 

@@ -296,7 +296,7 @@ fn the_example_plugins_give_the_counts_of_their_presets() {
 }
 
 #[test]
-#[ignore = "needs Node.js"]
+#[ignore = "needs Node.js; .ci/plugins runs it"]
 fn the_cockatiel_plugin_gives_the_counts_of_its_presets() {
     assert_same_counts(
         "cockatiel",

@@ -15,7 +15,7 @@ const OVERLOADED: f64 = 0.1;
 /// A workload with a lower availability has an outage, and no warm-up would end that either.
 const MIN_AVAILABILITY: f64 = 0.9;
 /// The measured time is cut into so many parts, whose availabilities are compared.
-const PARTS: usize = 8;
+const COMPARED_PARTS: usize = 8;
 /// A smaller rise of the availability is not worth a warning.
 const MIN_RISE: f64 = 0.02;
 /// A rise is noise unless it is this many times the sum of the drops from part to part.
@@ -70,8 +70,9 @@ impl Sample<'_> {
         let rows = rows
             .get((warmup_s / length_s).ceil() as usize..)
             .unwrap_or_default();
-        let parts: [(f64, f64); PARTS] = std::array::from_fn(|at| {
-            let part = &rows[at * rows.len() / PARTS..(at + 1) * rows.len() / PARTS];
+        let parts: [(f64, f64); COMPARED_PARTS] = std::array::from_fn(|at| {
+            let part =
+                &rows[at * rows.len() / COMPARED_PARTS..(at + 1) * rows.len() / COMPARED_PARTS];
             let answered: u64 = part.iter().map(|row| succeeded(&row.ended)).sum();
             let ended: u64 = part.iter().flat_map(|row| row.ended).sum();
             (answered as f64, ended as f64)
@@ -81,7 +82,7 @@ impl Sample<'_> {
             .windows(2)
             .map(|pair| (pair[0] - pair[1]).max(0.0))
             .sum();
-        let ((answered, ended), last) = (parts[0], shares[PARTS - 1]);
+        let ((answered, ended), last) = (parts[0], shares[COMPARED_PARTS - 1]);
         parts.iter().all(|(_, ended)| *ended > 0.0)
             && last - shares[0] >= MIN_RISE.max(OF_DROPS * drops)
             && falls_short(answered, ended, last)

@@ -1,6 +1,6 @@
 //! What a loss leaves: the capacity without an instance, a node or a zone, and how long users suffer from it.
 
-use super::setup::{SUSTAINABLE, Setup};
+use super::setup::{MAX_SUSTAINED_UTILIZATION, Setup};
 use super::timeline::OutageAfterLoss;
 use super::{Case, Cell, Headroom, LoadRow, ReviewPlan};
 use crate::StudyError;
@@ -199,7 +199,7 @@ pub(super) fn sustained(
     [found, by_law]: [f64; 2],
     model_at: impl Fn(f64) -> Result<Model, StudyError>,
 ) -> Result<f64, StudyError> {
-    let limit = rounded(by_law / SATURATED * SUSTAINABLE);
+    let limit = rounded(by_law / SATURATED * MAX_SUSTAINED_UTILIZATION);
     let is_beyond = found > limit && setup.is_at_limit(model_at(limit)?)?;
     Ok(if is_beyond { limit } else { found })
 }

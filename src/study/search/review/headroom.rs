@@ -1,6 +1,6 @@
 //! How far the load can grow: the capacity, and the order in which resources fill.
 
-use super::setup::{SUSTAINABLE, Setup};
+use super::setup::{MAX_SUSTAINED_UTILIZATION, Setup};
 use super::{Case, Fill, Headroom, LoadRow, ReviewPlan};
 use crate::StudyError;
 use crate::record::Verdict;
@@ -81,7 +81,7 @@ pub(super) fn headroom(
         (fills, usage) = self::fills(setup, peak, factor)?;
     }
     let by_law = fills.iter().find(|fill| fill.used.queue.is_none());
-    let sustainable = by_law.map(|fill| rounded(SUSTAINABLE * fill.full_at));
+    let sustainable = by_law.map(|fill| rounded(MAX_SUSTAINED_UTILIZATION * fill.full_at));
     if let Some(load) = sustainable.filter(|load| Some(*load) < capacity.cases[0].capacity)
         && setup.is_at_limit(setup.scaled_out(load / peak, &[])?)?
     {

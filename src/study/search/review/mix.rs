@@ -10,7 +10,7 @@ use model::Set;
 use std::cmp::Ordering;
 
 /// Shares of a mix that differ by less than this part of them are the same.
-const ROUNDING: f64 = 1e-9;
+const SAME_SHARE_WITHIN: f64 = 1e-9;
 
 /// A multiple of the peak of a setup. One is at least another if that holds for each workload, so two may have no order.
 #[derive(Clone, Copy)]
@@ -66,7 +66,7 @@ impl PartialOrd for MonthLoad<'_> {
         let of = |load: &Self, at: usize| load.factor * load.setup.mix.get(at).unwrap_or(&1.0);
         let each = (0..self.setup.mix.len().max(other.setup.mix.len()))
             .map(|at| (of(self, at), of(other, at)))
-            .filter(|(own, other)| (own / other - 1.0).abs() > ROUNDING)
+            .filter(|(own, other)| (own / other - 1.0).abs() > SAME_SHARE_WITHIN)
             .map(|(own, other)| own.total_cmp(&other));
         each.dedup()
             .at_most_one()
@@ -79,7 +79,7 @@ fn is_same(a: &[f64], b: &[f64]) -> bool {
     a.len() == b.len()
         && a.iter()
             .zip(b)
-            .all(|(a, b)| (a / b - 1.0).abs() <= ROUNDING)
+            .all(|(a, b)| (a / b - 1.0).abs() <= SAME_SHARE_WITHIN)
 }
 
 /// One for each mix of the forecast that is not today's.

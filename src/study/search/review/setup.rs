@@ -40,10 +40,10 @@ const FOR_BACKLOG: f64 = 10.0;
 /// A changed model may take so many times the events of today, or of serving all requests.
 const EXPLODES: u64 = 3;
 /// A mix that saturates a resource is measured again at this share of the load, at most so many times.
-const LOWER: f64 = 0.4;
+const LOWERED_LOAD_SHARE: f64 = 0.4;
 const MAX_LOWERINGS: usize = 5;
 /// The highest utilization that counts as sustainable. The rest is for the error of its measurement.
-pub(super) const SUSTAINABLE: f64 = 0.99;
+pub(super) const MAX_SUSTAINED_UTILIZATION: f64 = 0.99;
 /// A system that loses less of its work than this share sheds no load.
 const NO_SHEDDING: f64 = 0.01;
 
@@ -217,7 +217,7 @@ impl<'a> Setup<'a> {
             if !is_saturated {
                 break;
             }
-            factor *= LOWER;
+            factor *= LOWERED_LOAD_SHARE;
         }
         Ok(setup)
     }

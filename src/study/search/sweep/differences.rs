@@ -11,7 +11,7 @@ use stats::Paired;
 use std::collections::BTreeMap;
 
 /// Two means that differ by less than this share of them are the same.
-const ROUNDING: f64 = 1e-9;
+const SAME_MEAN_WITHIN: f64 = 1e-9;
 
 /// A metric in one cell, minus that in the baseline under the same conditions.
 #[derive(Clone, Copy, Debug)]
@@ -102,7 +102,7 @@ fn pairs_of(record: &SweepRecord, cells: [usize; 2], figure: usize) -> Paired {
         return pairs;
     };
     let shift = new - old - difference;
-    if shift.abs() <= ROUNDING * old.abs().max(new.abs()) {
+    if shift.abs() <= SAME_MEAN_WITHIN * old.abs().max(new.abs()) {
         return pairs;
     }
     let count = pairs.difference().count() as f64;
