@@ -132,7 +132,7 @@ impl Plan<'_> {
             if adds && rate <= before && super::bottlenecks::is_mixed(self.record) {
                 return "the mix of requests changes".to_owned();
             } else if !adds && rate >= before {
-                return "its own load falls".to_owned();
+                return "no later month needs more".to_owned();
             }
             return format!(
                 "demand {} to {}",

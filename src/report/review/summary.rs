@@ -383,7 +383,7 @@ pub(super) fn capacity(record: &Review) -> Option<Tile> {
         format!(
             "{} with everything up{}",
             limit.text(),
-            only_if(is_lower && !limit.is_open, ", lower only by chance")
+            only_if(is_lower && !limit.is_open, ", in other runs")
         )
     });
     let date = listed(chain(date, bottleneck), 2, ", ");
