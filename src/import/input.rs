@@ -5,8 +5,8 @@ use crate::config::{Configuration, ParseError};
 use crate::load_tests::{Format, LoadTests};
 use crate::metrics::{self, MetricFiles};
 use crate::notation::{Words, checksum};
-use crate::traces::{self, Spans};
 use flate2::bufread::MultiGzDecoder;
+use recordings::internal::spans::{Spans, json, protobuf};
 use std::collections::BTreeMap;
 use std::io::{BufRead, BufReader, Read};
 
@@ -124,8 +124,8 @@ pub(crate) fn read(
         ));
     } else if let Some(format) = Format::of(head).filter(|_| !is_traces(head)) {
         return tests.add(name, format, content).map(Content::Other);
-    } else if traces::protobuf::is_protobuf(head) {
-        traces::protobuf::read(content, spans).map_err(ParseError::of_file)?;
+    } else if protobuf::is_protobuf(head) {
+        protobuf::read(content, spans).map_err(ParseError::of_file)?;
     } else if is_traces(head) {
         add_traces(content, spans)?;
     } else {
@@ -224,7 +224,7 @@ fn add_traces(content: &mut dyn BufRead, spans: &mut Spans) -> Result<(), ParseE
     let length = comments.len();
     content.consume(length);
     with_short_values(content, |content| {
-        traces::read(content, spans).map_err(|error| ParseError {
+        json::read(content, spans).map_err(|error| ParseError {
             line: error.line() + if error.line() > 0 { lines } else { 0 },
             message: reason(&error),
         })

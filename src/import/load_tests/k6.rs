@@ -5,33 +5,13 @@
 use super::log::{CUT_OFF, Outcome};
 use super::{Found, Log, MAX_LINE_BYTES, Table, table};
 use crate::system::{LoadStep, Pace, ParseError, StepRequests};
-use serde::Deserialize;
+use recordings::internal::k6::{Line, METRICS, Tags, point};
 use serde_json::Value;
 use std::io::{BufRead, Read};
 
 pub(super) const COLUMNS: [&str; 3] = ["metric_name", "metric_value", "timestamp"];
-/// The metrics that are read; most lines are of others.
-const METRICS: [&str; 5] = [
-    "http_req_duration",
-    "grpc_req_duration",
-    "vus",
-    "iteration_duration",
-    "dropped_iterations",
-];
-
 const NO_POINT: &str = "this is no point of k6, which has a time and a value of at least 0: give the file as \
                         `--out json` writes it, with one in each line";
-
-#[derive(Default, Deserialize)]
-#[serde(default)]
-struct Tags {
-    method: String,
-    name: String,
-    scenario: String,
-    group: String,
-    status: String,
-    expected_response: String,
-}
 
 #[derive(Default)]
 struct Points {
@@ -88,51 +68,30 @@ impl Points {
 }
 
 pub(super) fn json(content: &mut dyn BufRead) -> Result<Log, ParseError> {
-    #[derive(Deserialize)]
-    struct Line {
-        metric: String,
-        r#type: String,
-        data: Data,
-    }
-    #[derive(Deserialize)]
-    struct Data {
-        time: Option<String>,
-        value: Option<f64>,
-        tags: Option<Tags>,
-    }
-    let quoted = METRICS.map(|metric| format!("\"{metric}\""));
     let (mut points, mut bytes) = (Points::default(), Vec::new());
     for number in 1.. {
         bytes.clear();
         if content.take(MAX_LINE_BYTES).read_until(b'\n', &mut bytes)? == 0 {
             break;
         }
-        let text = String::from_utf8_lossy(&bytes);
-        let text = text.trim();
-        let is_whole = text.starts_with('{') && text.ends_with('}');
-        if text.is_empty() || is_whole && !quoted.iter().any(|metric| text.contains(metric)) {
-            continue;
-        }
         let wrong = || ParseError::at(number, NO_POINT);
-        let line: Line = match serde_json::from_str(text) {
-            Ok(line) => line,
+        let Line { metric, data, .. } = match point(&bytes) {
+            Ok(Some(line)) => line,
+            Ok(None) => continue,
             Err(error) if error.is_eof() && !bytes.ends_with(b"\n") => {
                 return Ok(points.finish(true));
             }
             Err(_) => return Err(wrong()),
         };
-        let Line { metric, data, .. } = line;
-        if line.r#type == "Point" && METRICS.contains(&&*metric) {
-            let time = data
-                .time
-                .and_then(|time| table::date(&time))
-                .ok_or_else(wrong)?;
-            let value = data
-                .value
-                .filter(|value| (0.0..1e12).contains(value))
-                .ok_or_else(wrong)?;
-            points.add(&metric, time, value, data.tags.unwrap_or_default());
-        }
+        let time = data
+            .time
+            .and_then(|time| table::date(&time))
+            .ok_or_else(wrong)?;
+        let value = data
+            .value
+            .filter(|value| (0.0..1e12).contains(value))
+            .ok_or_else(wrong)?;
+        points.add(&metric, time, value, data.tags.unwrap_or_default());
     }
     Ok(points.finish(false))
 }

@@ -1,7 +1,8 @@
 //! What the methods of a load test say about endpoints that traces and metrics show without one.
 
 use crate::notation::names;
-use crate::system::{Sourced, System, data};
+use crate::system::{Sourced, System};
+use recordings::internal::effects;
 
 /// Gives the target of each workload the kind of the requests to its path, unless it has a kind. The only workload gets all requests.
 pub(crate) fn add_kinds(system: &mut System) {
@@ -17,8 +18,8 @@ pub(crate) fn add_kinds(system: &mut System) {
         let kinds = sent
             .iter()
             .filter(is_own)
-            .map(|request| data::of_route(request));
-        let Some(kind) = kinds.reduce(data::of_both).flatten() else {
+            .map(|request| effects::of_route(request));
+        let Some(kind) = kinds.reduce(effects::of_both).flatten() else {
             continue;
         };
         let mut endpoints = system.service(&workload.service).endpoints.iter_mut();

@@ -2,84 +2,10 @@
 
 use super::meaning::Meaning;
 use super::named::NamedMetric;
-use super::series::Labels;
 use super::store::{NAME, Raw, Store};
 use crate::system::{Gap, GapKind};
-use serde::Deserialize;
-use serde::de::{self, Deserializer, IgnoredAny};
-use std::io::BufRead;
+use recordings::internal::prometheus::{Answer, Native, Values};
 use std::rc::Rc;
-
-#[derive(Deserialize, Default)]
-#[serde(default, rename_all = "camelCase")]
-pub(super) struct Answer {
-    data: Data,
-    error_type: Option<IgnoredAny>,
-    warnings: Vec<String>,
-    /// VictoriaMetrics says so that some of its stores have not answered.
-    is_partial: bool,
-    /// No keys of Prometheus: people add them.
-    query: String,
-    start: Option<IgnoredAny>,
-}
-
-#[derive(Deserialize, Default)]
-#[serde(default)]
-struct Data {
-    result: Vec<Values>,
-}
-
-#[derive(Deserialize, Default)]
-#[serde(default)]
-struct Values {
-    metric: Labels,
-    values: Vec<(Number, Number)>,
-    value: Option<(Number, Number)>,
-    histograms: Vec<(Number, Native)>,
-    histogram: Option<(Number, Native)>,
-}
-
-/// A native histogram. A bucket is a rule for its bounds, the bounds, and what is between them.
-#[derive(Deserialize)]
-struct Native {
-    count: Number,
-    sum: Number,
-    #[serde(default)]
-    buckets: Vec<(IgnoredAny, Number, Number, Number)>,
-}
-
-/// Times are numbers, and values are texts, which may be `NaN`.
-#[derive(Clone, Copy)]
-struct Number(f64);
-
-impl<'de> Deserialize<'de> for Number {
-    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
-        struct Any;
-        impl de::Visitor<'_> for Any {
-            type Value = f64;
-
-            fn expecting(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-                f.write_str("a number")
-            }
-            fn visit_f64<E>(self, number: f64) -> Result<f64, E> {
-                Ok(number)
-            }
-            fn visit_u64<E>(self, number: u64) -> Result<f64, E> {
-                Ok(number as f64)
-            }
-            fn visit_i64<E>(self, number: i64) -> Result<f64, E> {
-                Ok(number as f64)
-            }
-            fn visit_str<E>(self, text: &str) -> Result<f64, E> {
-                Ok(text.parse().unwrap_or(f64::NAN))
-            }
-            fn visit_unit<E>(self) -> Result<f64, E> {
-                Ok(f64::NAN)
-            }
-        }
-        from.deserialize_any(Any).map(Self)
-    }
-}
 
 /// Whether a file that begins like this has answers in JSON.
 pub(crate) fn is_answer(head: &[u8]) -> bool {
@@ -88,14 +14,6 @@ pub(crate) fn is_answer(head: &[u8]) -> bool {
     // Some programs sort the keys.
     let has_series = has("data") && has("result") && (has("metric") || has("histograms"));
     head.trim_start().starts_with('{') && (has("resultType") || has("errorType") || has_series)
-}
-
-pub(super) fn parse(content: &mut dyn BufRead) -> serde_json::Result<Vec<Answer>> {
-    // The reader of JSON takes one byte at a time, which is quick only from this type.
-    let content = std::io::BufReader::with_capacity(64 << 10, content);
-    serde_json::Deserializer::from_reader(content)
-        .into_iter()
-        .collect()
 }
 
 pub(super) fn add(file: &str, answers: Vec<Answer>, store: &mut Store) {

@@ -7,7 +7,8 @@ use super::series::{Labels, Series};
 use super::store::NAME;
 use crate::notation::{Words, requests};
 use crate::system::Sourced;
-use crate::system::data::{self, EndpointKind};
+use crate::system::data::EndpointKind;
+use recordings::internal::effects;
 
 /// Labels that Prometheus gives to a target. The target's own labels with these names get `exported_` before them.
 pub(super) const EXPORTED: Words = Words("instance pod container namespace endpoint");
@@ -126,17 +127,17 @@ pub(super) fn effect(all: &[&Series], family: &Family) -> Option<Sourced<Endpoin
             .any(|series| series.values(OF_STORE).next().is_some());
     let of_series = |series: &&Series| {
         if is_of_store {
-            data::of_statement(series.label("db_operation_name")?)
+            effects::of_statement(series.label("db_operation_name")?)
         } else if family.protocol == Some(Protocol::Rpc)
             || series.values(OF_GRPC_STATUS).next().is_some()
         {
             None
         } else {
-            let of_route = || data::of_route(series.values(family.route).next()?);
-            (series.values(OF_METHOD).next()).map_or_else(of_route, data::of_method)
+            let of_route = || effects::of_route(series.values(family.route).next()?);
+            (series.values(OF_METHOD).next()).map_or_else(of_route, effects::of_method)
         }
     };
-    let kind = all.iter().map(of_series).reduce(data::of_both)??;
+    let kind = all.iter().map(of_series).reduce(effects::of_both)??;
     let evidence = if is_of_store {
         "its statement"
     } else {

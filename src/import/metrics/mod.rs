@@ -49,6 +49,7 @@ use families::Side;
 use handlers::Evidence;
 use naming::{Hosts, Naming};
 use operations::Operations;
+use recordings::internal::prometheus;
 use series::{Series, seconds};
 use std::io::BufRead;
 use store::{Recording, Store};
@@ -91,7 +92,7 @@ impl MetricFiles {
         name: &str,
         content: &mut dyn BufRead,
     ) -> Result<&'static str, ParseError> {
-        let answers = answer::parse(content).map_err(|error| ParseError {
+        let answers = prometheus::parse(content).map_err(|error| ParseError {
             line: error.line(),
             message: if error.is_eof() {
                 CUT_OFF.into()

@@ -8,15 +8,13 @@ pub(crate) mod names;
 mod numbers;
 pub(crate) mod requests;
 mod settings;
-pub(crate) mod status;
 pub(crate) mod units;
-mod words;
 
 pub(crate) use distribution::{Distribution, bisect, median, normal_below};
 pub(crate) use flow_map::FlowMap;
 pub(crate) use numbers::{digits, duration, percent};
+pub(crate) use recordings::internal::{Words, status};
 pub(crate) use settings::{
     Balancer, MAX_COUNT, attempts, delay_fault, error_fault, exponential, outcome_list, probes,
     sequential_probes,
 };
-pub(crate) use words::Words;

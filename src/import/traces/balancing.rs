@@ -3,8 +3,8 @@
 
 use super::Traces;
 use super::processes::Instance;
-use super::span::{Name, Place};
 use crate::system::{Origin, System};
+use recordings::internal::spans::{Name, Place};
 use std::collections::BTreeMap;
 
 /// So many repeats would be expected at random, at least.

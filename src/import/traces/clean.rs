@@ -1,8 +1,7 @@
 //! Prepares spans for grouping: settles the names of services, and leaves out what is not users' work.
 
-use super::operation::QUALIFIER;
-use super::span::{Name, Names, Role, Span, SpanKind, Spans};
 use crate::notation::Words;
+use recordings::internal::spans::{Name, Names, QUALIFIER, Role, Span, SpanKind, Spans};
 use std::collections::BTreeMap;
 
 /// The traces that were left out, by service and operation of their first span.

@@ -3,10 +3,10 @@
 use super::Traces;
 use super::handler::Retries;
 use super::requests::{EndpointId, Target};
-use super::span::Name;
-use super::statistics::median;
 use crate::notation::{digits, duration, guess};
 use crate::system::{CallSettings, Origin, Slot, Sourced, Step, System};
+use recordings::internal::quantiles::median;
+use recordings::internal::spans::Name;
 use std::collections::BTreeMap;
 
 /// The attempts of one service's calls to an endpoint.

@@ -2,9 +2,9 @@
 //! of its requests. Each request shows one path, and the handler is what they have in common.
 
 use super::requests::{Call, Requests, Target};
-use super::span::{CLOCK, is_whole_tick};
 use super::variant::{Group, Variant};
 use crate::system::Need;
+use recordings::internal::spans::{CLOCK, is_whole_tick};
 use std::collections::BTreeMap;
 
 /// How often calls were repeated after a failure.

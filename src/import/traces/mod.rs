@@ -3,36 +3,26 @@
 //! Spans become requests with their calls, and those the [`Traces::add`]ed shape of the system. The times of its steps
 //! are [`Traces::measure`]d after the configuration has been read, which may state the limits that requests waited for.
 
-mod attributes;
 mod balancing;
 mod broken;
 mod clean;
-mod contention;
-mod crowd;
 mod failures;
-mod fields;
 mod handler;
 mod holding;
 mod irregular;
 mod naming;
 mod network;
 mod notes;
-mod occupancy;
-mod operation;
 mod outline;
 mod outside;
 mod parts;
 mod placement;
 mod pools;
 mod processes;
-pub(crate) mod protobuf;
 mod quota;
-mod read;
 mod requests;
-mod scalar;
 mod sharing;
 mod software;
-mod span;
 mod statistics;
 mod steps;
 mod times;
@@ -41,16 +31,13 @@ mod variant;
 mod work;
 mod workloads;
 
-pub(crate) use read::read;
-pub(crate) use span::Spans;
-
 use crate::system::{Client, System};
 use handler::Retries;
 use naming::Naming;
 use parts::Part;
 use processes::Processes;
+use recordings::internal::spans::{Name, Spans};
 use requests::{EndpointId, Requests, Target};
-use span::Name;
 use statistics::Statistics;
 use std::collections::BTreeMap;
 

@@ -1,9 +1,9 @@
 //! What the services, endpoints and queues of traces are called in the model.
 
 use super::requests::{EndpointId, Requests, Target};
-use super::span::{Name, Names};
 use super::statistics::Statistics;
 use crate::notation::names::{self, UsedNames};
+use recordings::internal::spans::{Name, Names};
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(super) struct Naming {

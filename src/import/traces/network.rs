@@ -3,11 +3,11 @@
 use super::Traces;
 use super::quota::{Quota, THROTTLED, quota};
 use super::requests::Target;
-use super::span::Name;
-use super::statistics::median;
 use super::work::AllWork;
 use crate::notation::{Distribution, digits, duration};
 use crate::system::{CpuShare, Origin, Sourced, System};
+use recordings::internal::quantiles::median;
+use recordings::internal::spans::Name;
 use std::collections::BTreeMap;
 
 /// With fewer calls, their times are no distribution.

@@ -2,9 +2,9 @@
 
 use super::Traces;
 use super::requests::{Endpoint, Requests, Target};
-use super::span::{MAX_DAYS, Name, Names};
 use crate::notation::names;
 use crate::system::System;
+use recordings::internal::spans::{MAX_DAYS, Name, Names};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// With fewer requests of an endpoint, its times are samples and not a distribution.

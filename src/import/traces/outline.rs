@@ -4,12 +4,12 @@ use super::Traces;
 use super::handler::Handler;
 use super::requests::EndpointId;
 use super::software::add_software;
-use super::span::Name;
 use super::steps::StepBuilder;
 use super::workloads::{Arrivals, arrivals, measured, starts};
 use crate::notation::names;
 use crate::system::roles::is_load_generator;
 use crate::system::{Endpoint, Origin, Queue, Runtime, Step, System};
+use recordings::internal::spans::{Name, is_method};
 use std::collections::{BTreeMap, BTreeSet};
 
 impl Traces {
@@ -289,11 +289,7 @@ impl Traces {
 /// Whether the name of an operation is a route, such as `GET /items/:id`: its requests are of one kind, whatever they do.
 fn is_route(operation: &str) -> bool {
     let path = match operation.split_once(' ') {
-        Some((method, path))
-            if super::operation::is_method(method) && !super::operation::is_method(path) =>
-        {
-            path
-        }
+        Some((method, path)) if is_method(method) && !is_method(path) => path,
         _ if operation.starts_with('/') => operation,
         _ => return false,
     };

@@ -2,14 +2,14 @@
 //! no network, so the time from one span to the next is such work.
 
 use super::Traces;
-use super::contention::{Dependence, SURE};
-use super::occupancy::{Integral, Occupancy, Stay};
 use super::requests::{Request, Target};
-use super::span::{Name, Place};
-use super::statistics::{median, quantile};
 use super::work::AllWork;
 use crate::system::machines::{Kind, Machine};
 use crate::system::{Origin, Step, System};
+use recordings::internal::contention::{Dependence, SURE};
+use recordings::internal::occupancy::{Integral, Occupancy, Stay};
+use recordings::internal::quantiles::{median, quantile};
+use recordings::internal::spans::{Name, Place};
 use std::collections::BTreeMap;
 
 /// With fewer times, they say too little.

@@ -2,11 +2,11 @@
 //! is waiting in them, and what is work, depends on it.
 
 use super::requests::Requests;
-use super::span::Name;
-use super::statistics::median;
 use super::variant::Interval;
 use crate::notation::Distribution;
 use crate::system::{Origin, Sourced, Step};
+use recordings::internal::quantiles::median;
+use recordings::internal::spans::Name;
 
 /// A shorter wait for a connection is not worth a step.
 const SHORT: f64 = 200e3;

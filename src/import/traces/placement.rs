@@ -1,9 +1,9 @@
 //! On which machines the spans say that services ran.
 
 use super::Traces;
-use super::span::{Name, Place};
 use crate::system::machines::Kind;
 use crate::system::{Origin, System};
+use recordings::internal::spans::{Name, Place};
 use std::collections::{BTreeMap, BTreeSet};
 
 impl Traces {

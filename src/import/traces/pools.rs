@@ -1,10 +1,10 @@
 //! How many connections to a store a process holds at a time, and whether requests had to wait for one.
 
 use super::Traces;
-use super::occupancy::{AtLevel, Integral, Occupancy, Stay};
 use super::requests::Call;
-use super::span::{Name, Place};
 use crate::system::{CallLimit, Origin, Pool, Sourced, System};
+use recordings::internal::occupancy::{AtLevel, Integral, Occupancy, Stay};
+use recordings::internal::spans::{CLOCK, Name, Place};
 use std::collections::BTreeMap;
 
 /// By service, store and process: the time in which the pool had no free connection.
@@ -103,7 +103,7 @@ impl Traces {
                     .take_while(|later| later.connect.is_none())
                     .fold(call.end, |end, later| end.max(later.end));
                 // Getting a free connection takes a moment, too.
-                let came = Some(asked.saturating_add(super::span::CLOCK));
+                let came = Some(asked.saturating_add(CLOCK));
                 let stay = Stay {
                     start: got,
                     end: end.max(got),

@@ -1,10 +1,10 @@
 //! The processes and instances of a service as its spans show them, and how many requests each serves at a time.
 
-use super::occupancy::{AtLevel, Occupancy, Stay};
 use super::requests::{Request, Requests};
-use super::span::{CLOCK, Name, Place, is_whole_tick};
 use super::statistics::Statistics;
 use crate::system::{CALLERS_LIMIT, Origin, Runtime, Sourced};
+use recordings::internal::occupancy::{AtLevel, Occupancy, Stay};
+use recordings::internal::spans::{CLOCK, Name, Place, is_whole_tick};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// An instance: its host, and its port, as a host may have several.

@@ -8,8 +8,9 @@
 
 use super::Traces;
 use super::requests::{self, EndpointId, Request, Requests, Target};
-use super::span::Name;
-use super::statistics::{Statistics, median};
+use super::statistics::Statistics;
+use recordings::internal::quantiles::median;
+use recordings::internal::spans::Name;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap};
 

@@ -5,10 +5,10 @@
 //! were shared evenly, whatever the services request.
 
 use super::Traces;
-use super::contention::{Dependence, Piece, REFUTED, SURE};
-use super::crowd::{Crowd, Group, Guess};
 use super::parts::Part;
-use super::span::{Name, Place};
+use recordings::internal::contention::{Dependence, Piece, REFUTED, SURE};
+use recordings::internal::crowd::{Crowd, Group, Guess};
+use recordings::internal::spans::{Name, Place};
 
 use super::work::{AllWork, Pieces, Work};
 use crate::system::{CpuShare, Origin, Sourced, System};

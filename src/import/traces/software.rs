@@ -2,8 +2,8 @@
 //! are those of OpenTelemetry's instrumentation.
 
 use super::requests::Requests;
-use super::span::{Name, SpanKind, Spans};
 use crate::system::{Holding, Origin, Pool, Runtime, Sourced};
+use recordings::internal::spans::{Name, SpanKind, Spans};
 
 /// Words in the names of libraries that record requests: servers in which a handler keeps its thread while it waits,
 /// and event loops.

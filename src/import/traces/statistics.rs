@@ -1,8 +1,9 @@
 //! Statistics over all requests, counted in one pass: a file may have millions of them.
 
 use super::requests::{Call, Endpoint, EndpointId, Request, Requests, Target};
-use super::span::Name;
 use super::variant::Interval;
+use recordings::internal::quantiles::quantile;
+use recordings::internal::spans::Name;
 use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Default)]
@@ -91,19 +92,5 @@ impl Statistics {
     ) -> impl Iterator<Item = (EndpointId, &'a Endpoint)> {
         let all = (0..).zip(&requests.endpoints);
         all.filter(|(id, endpoint)| !endpoint.unrecorded || !self.calls_to[*id as usize].is_empty())
-    }
-}
-
-pub(super) fn median(times: impl Iterator<Item = u64>) -> u64 {
-    quantile(times.collect(), 0.5)
-}
-
-/// The time below which this share is; 0 if there are none.
-pub(super) fn quantile(mut times: Vec<u64>, share: f64) -> u64 {
-    let rank = (times.len() as f64 * share) as usize;
-    if times.is_empty() {
-        0
-    } else {
-        *times.select_nth_unstable(rank).1
     }
 }

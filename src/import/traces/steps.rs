@@ -5,11 +5,11 @@ use super::holding;
 use super::naming::Naming;
 use super::parts::{Part, Spent};
 use super::requests::{EndpointId, Requests, Target};
-use super::span::Name;
 use super::statistics::Statistics;
 use super::variant::{Interval, Stage, Variant};
 use crate::notation::names::{self, UsedNames};
 use crate::system::{CallLimit, Endpoint, Origin, Sourced, Step};
+use recordings::internal::spans::Name;
 use std::collections::BTreeMap;
 
 /// Makes the steps of one endpoint.

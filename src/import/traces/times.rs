@@ -4,11 +4,11 @@ use super::Traces;
 use super::parts::{self, Part, Spent};
 use super::pools::Exhausted;
 use super::quota::Quota;
-use super::span::Name;
 use super::variant::Interval;
 use super::work::{AllWork, Work};
 use crate::notation::Distribution;
 use crate::system::{Origin, Sourced, Step, System};
+use recordings::internal::spans::Name;
 use std::collections::BTreeMap;
 
 /// With fewer undisturbed times, all are used.

@@ -2,18 +2,18 @@
 //! cores, in its event loop.
 
 use super::Traces;
-use super::contention::{Piece, Share, by_exclusion, by_slowdown, lost, occupancy};
-use super::occupancy::{HANDOVER, Integral, Occupancy, Stay};
 use super::outside::Crowded;
 use super::parts::{Part, Spent};
 use super::processes::{Instance, Processes};
 use super::requests::Request;
+use recordings::internal::contention::{Piece, Share, by_exclusion, by_slowdown, lost, occupancy};
+use recordings::internal::occupancy::{HANDOVER, Integral, Occupancy, Stay};
 
 use super::software::add_software;
-use super::span::{CLOCK, Name, Place};
-use super::statistics::quantile;
 use super::variant::Interval;
 use crate::system::{CpuShare, Origin, Service, Sourced, System};
+use recordings::internal::quantiles::quantile;
+use recordings::internal::spans::{CLOCK, Name, Place};
 use std::collections::BTreeMap;
 
 /// What requests did to each other at one service.

@@ -1,9 +1,8 @@
 //! Finds the calls and messages of a handler among the spans below it, and their targets.
 
-use super::super::operation::store_in;
-use super::super::span::{CLOCK, Name, Names, Role, Span, SpanKind};
 use super::super::tree::Tree;
 use super::{Call, Endpoint, EndpointId, Requests, Target, queue_of};
+use recordings::internal::spans::{CLOCK, Name, Names, Role, Span, SpanKind, store_in};
 
 /// So many calls are searched for the one that belongs to a span.
 const NEAR: usize = 64;

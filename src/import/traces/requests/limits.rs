@@ -1,11 +1,11 @@
 //! Finds the limits at a caller that have no spans: pools of connections, as with JDBC, Npgsql and `database/sql`, pools
 //! of workers that make calls, and locks. A wait for one looks like the handler's own time, or like a slow callee.
 
-use super::super::occupancy::{AtLevel, HANDOVER, Occupancy, Stay};
-use super::super::span::{CLOCK, Name, Place, is_whole_tick};
-use super::super::statistics::median;
 use super::{Call, Request, Requests, Target};
 use crate::system::CallLimit;
+use recordings::internal::occupancy::{AtLevel, HANDOVER, Occupancy, Stay};
+use recordings::internal::quantiles::median;
+use recordings::internal::spans::{CLOCK, Name, Place, is_whole_tick};
 use std::collections::BTreeMap;
 
 /// With fewer requests that show a limit, it may be chance.

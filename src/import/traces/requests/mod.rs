@@ -5,10 +5,11 @@ mod limits;
 
 use super::clean::{LeftOut, shorten_names, users_only};
 use super::irregular::{Irregularities, background, only_clients, without_fragments};
-use super::span::{Name, Names, Place, Role, Span, SpanKind, Spans};
 use super::tree::Tree;
 use crate::system::CallLimit;
-use crate::system::data::{self, EndpointKind};
+use crate::system::data::EndpointKind;
+use recordings::internal::effects;
+use recordings::internal::spans::{Name, Names, Place, Role, Span, SpanKind, Spans};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// An operation of a service, by its number in [`Requests::endpoints`].
@@ -296,7 +297,7 @@ impl Requests {
 
     fn add_effect(&mut self, endpoint: EndpointId, span: &Span) {
         let known = self.effects.entry(endpoint).or_insert(span.effect);
-        *known = data::of_both(*known, span.effect);
+        *known = effects::of_both(*known, span.effect);
     }
 
     fn add(&mut self, tree: &Tree<'_>, names: &mut Names) {

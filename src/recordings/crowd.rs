@@ -7,41 +7,41 @@ use std::collections::BTreeMap;
 
 /// A process, or an instance: requests that together get no more than some cores.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Group {
+pub struct Group {
     /// Its service, by its position in [`Guess::shares`].
-    pub(super) service: usize,
-    pub(super) most_cores: f64,
+    pub service: usize,
+    pub most_cores: f64,
 }
 
 /// What a machine may be like.
 #[derive(Clone, Debug)]
-pub(super) struct Guess {
-    pub(super) cores: f64,
+pub struct Guess {
+    pub cores: f64,
     /// By service: the share of its own time that needs a core.
-    pub(super) shares: Vec<f64>,
+    pub shares: Vec<f64>,
     /// The requests that need a core and are in no trace, on average.
-    pub(super) unseen: f64,
+    pub unseen: f64,
 }
 
 /// The own time of all services on one machine.
-pub(super) struct Crowd {
-    pub(super) groups: Vec<Group>,
+pub struct Crowd {
+    pub groups: Vec<Group>,
     /// Ordered by start, each with its group.
-    pub(super) pieces: Vec<(Piece, usize)>,
+    pub pieces: Vec<(Piece, usize)>,
     /// When a piece ends or begins (`true`), with its position.
     changes: Vec<(u64, bool, usize)>,
 }
 
 /// What happened to the pieces, if a guess is right.
-pub(super) struct Replay {
+pub struct Replay {
     /// By group: the time that each of its pieces lost.
-    pub(super) lost: Vec<Integral>,
+    pub lost: Vec<Integral>,
     /// By piece: the others that needed a core when it began.
     met: Vec<f64>,
 }
 
 impl Crowd {
-    pub(super) fn new(groups: Vec<Group>, mut pieces: Vec<(Piece, usize)>) -> Self {
+    pub fn new(groups: Vec<Group>, mut pieces: Vec<(Piece, usize)>) -> Self {
         pieces.retain(|(piece, _)| piece.stay.end > piece.stay.start);
         pieces.sort_unstable();
         let ends = |(at, (piece, _)): (usize, &(Piece, usize))| {
@@ -57,13 +57,13 @@ impl Crowd {
     }
 
     /// The same with no more than so many pieces.
-    pub(super) fn first(&self, count: usize) -> Self {
+    pub fn first(&self, count: usize) -> Self {
         let pieces = self.pieces[..count.min(self.pieces.len())].to_vec();
         Self::new(self.groups.clone(), pieces)
     }
 
     /// By piece: those that were in progress when it began: of its own service, of other services and traces, and all.
-    pub(super) fn present(&self, services: usize) -> Vec<[u32; 3]> {
+    pub fn present(&self, services: usize) -> Vec<[u32; 3]> {
         let (mut counts, mut all) = (vec![0_u32; services], 0);
         let mut present = vec![[0; 3]; self.pieces.len()];
         let mut traces: BTreeMap<u32, u32> = BTreeMap::new();
@@ -80,7 +80,7 @@ impl Crowd {
         present
     }
 
-    pub(super) fn replay(&self, guess: &Guess) -> Replay {
+    pub fn replay(&self, guess: &Guess) -> Replay {
         let mut replay = Replay {
             lost: vec![Integral::default(); self.groups.len()],
             met: vec![0.0; self.pieces.len()],
@@ -115,7 +115,7 @@ impl Crowd {
 
     /// By service: how its times depend on the crowd at their start, and how its work does if a guess is right. Later
     /// arrivals are no evidence: a long piece meets more of them anyway.
-    pub(super) fn dependences(&self, guess: &Guess) -> Vec<[Dependence; 2]> {
+    pub fn dependences(&self, guess: &Guess) -> Vec<[Dependence; 2]> {
         let Replay { lost, met } = self.replay(guess);
         let mut points = vec![[Vec::new(), Vec::new()]; guess.shares.len()];
         for ((piece, group), met) in self.pieces.iter().zip(met) {

@@ -4,7 +4,7 @@
 use super::attributes::Attributes;
 use super::fields::{SpanFields, SpanOwner};
 use super::scalar::{Id, Scalar};
-use super::span::{SpanKind, Spans};
+use super::{SpanKind, Spans};
 use prost::Message;
 use std::io::{BufRead, Read};
 
@@ -13,14 +13,14 @@ const TAG: u8 = 0x0a;
 const CUT: &str = "the file ends in the middle of an OTLP message: the export may have been cut off; export it again";
 
 /// Whether a file that begins like this is binary OTLP.
-pub(crate) fn is_protobuf(head: &[u8]) -> bool {
+pub fn is_protobuf(head: &[u8]) -> bool {
     const KEY: &[u8] = b"\x0a\x0cservice.name\x12";
     matches!(head, [TAG, ..] | [0..TAG, _, _, _, TAG, ..])
         && head.windows(KEY.len()).any(|bytes| bytes == KEY)
 }
 
 /// Adds all spans of a file.
-pub(crate) fn read(input: &mut dyn BufRead, spans: &mut Spans) -> Result<(), String> {
+pub fn read(input: &mut dyn BufRead, spans: &mut Spans) -> Result<(), String> {
     while let Some(first) = peek(input)? {
         if first != TAG {
             bytes(input, 4)?;

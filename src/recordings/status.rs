@@ -16,13 +16,13 @@ const FAILED: Words = Words(
 );
 
 /// Whether the status of an RPC is that of a failure; `None` if it is unknown.
-pub(crate) fn of_rpc(code: &str) -> Option<bool> {
+pub fn of_rpc(code: &str) -> Option<bool> {
     let code = code.replace('_', "").to_ascii_lowercase();
     (FAILED.has(&code) || ANSWERED.has(&code)).then(|| FAILED.has(&code))
 }
 
 /// Whether a request has failed through no fault of its sender. Clients also mark a wrong request as an error.
-pub(crate) fn is_failure(http: Option<u32>, rpc: Option<&str>, is_marked_as_error: bool) -> bool {
+pub fn is_failure(http: Option<u32>, rpc: Option<&str>, is_marked_as_error: bool) -> bool {
     let is_ok = rpc.is_none_or(|code| code == "0" || code.eq_ignore_ascii_case("ok"));
     match (rpc.and_then(of_rpc).filter(|_| !is_ok), http) {
         (Some(has_failed), _) => has_failed,

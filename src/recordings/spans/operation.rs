@@ -2,9 +2,10 @@
 //! conventions (1.x, and the older names), OpenTracing's tags, and those of Istio's proxies.
 
 use super::attributes::{Attributes, hashed};
-use super::span::{Role, SpanKind};
-use crate::notation::Words;
-use crate::system::data::{self, EndpointKind};
+use super::{Role, SpanKind};
+use crate::internal::Words;
+use crate::internal::effects;
+use model::internal::EndpointKind;
 use std::borrow::Cow;
 
 /// The name of the operation. If a span is only named after its HTTP method, the route identifies it; so it does where
@@ -41,7 +42,7 @@ pub(super) fn name<'a>(name: &'a str, kind: SpanKind, tags: &Attributes) -> Cow<
     }
 }
 
-pub(super) fn is_method(name: &str) -> bool {
+pub fn is_method(name: &str) -> bool {
     const METHODS: [&str; 8] = [
         "get", "post", "put", "delete", "patch", "head", "options", "http",
     ];
@@ -122,7 +123,7 @@ fn authority(url: &str) -> Option<&str> {
 }
 
 /// Between a name and what tells it from others of the same name.
-pub(super) const QUALIFIER: char = '\u{1}';
+pub const QUALIFIER: char = '\u{1}';
 
 /// A name with its namespace, address or method, which is left out later if the name is enough.
 pub(super) fn qualified(name: &str, qualifier: &str) -> String {
@@ -225,14 +226,14 @@ pub(super) fn effect(name: &str, tags: &Attributes) -> Option<EndpointKind> {
         // MongoDB's statements are documents. By convention, the name of a span begins with the operation.
         let statement = Some(query(tags)).filter(|text| text.starts_with(char::is_alphabetic));
         let operation = tags.any(&["db.operation.name", "db.operation"]);
-        data::of_statement(statement.or(operation).unwrap_or(name))
+        effects::of_statement(statement.or(operation).unwrap_or(name))
     } else if tags
         .any(&["rpc.system.name", "rpc.system", "grpc.path"])
         .is_some()
     {
         None
     } else {
-        (tags.any(&METHOD)).map_or_else(|| data::of_route(name), data::of_method)
+        (tags.any(&METHOD)).map_or_else(|| effects::of_route(name), effects::of_method)
     }
 }
 
@@ -290,7 +291,7 @@ pub(super) fn failed(tags: &Attributes, is_marked: bool) -> bool {
         || tags.known.iter().any(is_error)
         || tags.any(&["otel.status_code"]) == Some("ERROR")
         || tags.any(&["outcome"]) == Some("SERVER_ERROR");
-    crate::notation::status::is_failure(status(tags), tags.any(&OF_RPC), is_marked)
+    crate::internal::status::is_failure(status(tags), tags.any(&OF_RPC), is_marked)
 }
 
 /// The status of HTTP. Proxies write 0 if there was none.
@@ -301,7 +302,7 @@ pub(super) fn status(tags: &Attributes) -> Option<u32> {
 
 /// The data store or broker in an operation's name, for spans without other information about it: `redis` in
 /// `social_graph_redis_get_client`.
-pub(super) fn store_in(name: &str) -> Option<&'static str> {
+pub fn store_in(name: &str) -> Option<&'static str> {
     const STORES: Words = Words(
         "redis mongo memcached mysql mariadb postgres cassandra dynamodb elasticsearch opensearch etcd consul zookeeper",
     );

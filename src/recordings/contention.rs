@@ -6,25 +6,25 @@ use super::occupancy::{AtLevel, Integral, Occupancy, Stay};
 
 /// A share from 0 to 1, and the highest one that the traces do not refute.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(super) struct Share {
-    pub(super) value: f64,
-    pub(super) high: f64,
+pub struct Share {
+    pub value: f64,
+    pub high: f64,
     /// Whether the traces refute that it is 0.
-    pub(super) is_shown: bool,
+    pub is_shown: bool,
 }
 
 /// One stretch of own time.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(super) struct Piece {
-    pub(super) stay: Stay,
+pub struct Piece {
+    pub stay: Stay,
     /// The step of the model that it belongs to; `None` if something else may have made it longer.
-    pub(super) step: Option<usize>,
+    pub step: Option<usize>,
 }
 
 /// A test statistic above this many standard errors is no chance.
-pub(super) const SURE: f64 = 4.0;
+pub const SURE: f64 = 4.0;
 /// A share that is more standard errors off is refuted.
-pub(super) const REFUTED: f64 = 2.5;
+pub const REFUTED: f64 = 2.5;
 /// More pieces take longer, and do not make the result better.
 const ENOUGH: usize = 20_000;
 /// The shares that are tried are the multiples of one over this.
@@ -32,19 +32,19 @@ const STEPS: u32 = 20;
 
 impl Share {
     /// Nothing is known.
-    pub(super) const ANY: Self = Self {
+    pub const ANY: Self = Self {
         value: 0.0,
         high: 1.0,
         is_shown: false,
     };
 }
 
-pub(super) fn occupancy(pieces: &[Piece], slack: u64) -> Occupancy {
+pub fn occupancy(pieces: &[Piece], slack: u64) -> Occupancy {
     Occupancy::new(pieces.iter().map(|piece| piece.stay).collect(), slack)
 }
 
 /// The time that pieces in one place have lost to each other.
-pub(super) fn lost(occupancy: &Occupancy, share: f64, cores: u32) -> Integral {
+pub fn lost(occupancy: &Occupancy, share: f64, cores: u32) -> Integral {
     let speeds: Vec<f64> = (0..=occupancy.peak())
         .map(|n| speed(n, share, cores))
         .collect();
@@ -71,7 +71,7 @@ fn speed(n: u32, share: f64, cores: u32) -> f64 {
 /// The share with which a piece's work does not depend on how many others were there when it began, and how much the
 /// work then still varies. Later arrivals are no evidence: a long piece meets more of them anyway.
 /// The pieces of each place are ordered by start.
-pub(super) fn by_slowdown(places: &[Vec<Piece>], cores: u32) -> (Share, f64) {
+pub fn by_slowdown(places: &[Vec<Piece>], cores: u32) -> (Share, f64) {
     let first =
         |pieces: &Vec<Piece>| pieces[..pieces.len().min(ENOUGH / places.len() + 1)].to_vec();
     let places: &Vec<_> = &places
@@ -129,8 +129,8 @@ fn dependence(places: &[(Occupancy, Vec<Piece>)], share: f64, cores: u32) -> (f6
 /// How much work grows with a crowd, both as logarithms. Pieces are compared with those of their own step, and long
 /// steps count more.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Dependence {
-    pub(super) sum: f64,
+pub struct Dependence {
+    pub sum: f64,
     variance: f64,
     squares: f64,
     weights: f64,
@@ -141,14 +141,14 @@ type Point = (usize, [f64; 3]);
 
 impl Dependence {
     /// `crowd` is the number of requests for each core.
-    pub(super) fn point(step: usize, crowd: f64, work: f64, time: f64) -> Point {
+    pub fn point(step: usize, crowd: f64, work: f64, time: f64) -> Point {
         (
             step,
             [libm::log(crowd.max(1.0)), libm::log(work.max(1e3)), time],
         )
     }
 
-    pub(super) fn of(mut points: Vec<Point>) -> Self {
+    pub fn of(mut points: Vec<Point>) -> Self {
         points.sort_by_key(|(step, _)| *step);
         let mut all = Self::default();
         for step in points.chunk_by(|a, b| a.0 == b.0) {
@@ -173,7 +173,7 @@ impl Dependence {
     }
 
     /// That of the pieces of both.
-    pub(super) fn with(&self, other: &Self) -> Self {
+    pub fn with(&self, other: &Self) -> Self {
         Self {
             sum: self.sum + other.sum,
             variance: self.variance + other.variance,
@@ -183,7 +183,7 @@ impl Dependence {
     }
 
     /// The standard error of its sum; 0 if the crowd never differed.
-    pub(super) fn error(&self) -> f64 {
+    pub fn error(&self) -> f64 {
         if self.variance > 1e-6 {
             self.variance.sqrt()
         } else {
@@ -192,7 +192,7 @@ impl Dependence {
     }
 
     /// Its sum in standard errors.
-    pub(super) fn sureness(&self) -> f64 {
+    pub fn sureness(&self) -> f64 {
         if self.error() > 0.0 {
             self.sum / self.error()
         } else {
@@ -201,14 +201,14 @@ impl Dependence {
     }
 
     /// The variance of the logarithm of the work.
-    pub(super) fn spread(&self) -> f64 {
+    pub fn spread(&self) -> f64 {
         self.squares / self.weights.max(1.0)
     }
 }
 
 /// The share of own time in which no other request of the process begins any: those that would have, by chance, less
 /// those that did. With it, the time that the process needs from one piece to the next, if that shows.
-pub(super) fn by_exclusion(processes: &[&Occupancy]) -> (Share, Option<u64>) {
+pub fn by_exclusion(processes: &[&Occupancy]) -> (Share, Option<u64>) {
     let busy = AtLevel::new(processes, 1);
     let inside = |place: &&Occupancy| {
         place

@@ -1,63 +1,74 @@
 //! Spans in a compact form, so that a gigabyte of traces fits into memory.
 
-use crate::system::data::EndpointKind;
+mod attributes;
+mod fields;
+pub mod json;
+mod operation;
+pub mod protobuf;
+mod scalar;
+
+pub use operation::{QUALIFIER, is_method, store_in};
+
+use model::internal::EndpointKind;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Spans of one process may be this far off: those of Node begin at a whole millisecond.
-pub(super) const CLOCK: u64 = 1_000_000;
+pub const CLOCK: u64 = 1_000_000;
 /// A longer span has a wrong time, such as a missing start, or a negative duration without its sign.
-pub(super) const MAX_DAYS: u64 = 30;
+pub const MAX_DAYS: u64 = 30;
 /// A time in the year 2116, which leaves room for sums of times.
-pub(super) const MAX_START: u64 = 1 << 62;
+pub const MAX_START: u64 = 1 << 62;
 
 /// Whether a time may be from such a coarse clock.
-pub(super) fn is_whole_tick(time: u64) -> bool {
+pub fn is_whole_tick(time: u64) -> bool {
     time % CLOCK < CLOCK / 100
 }
 
 /// A text that occurs often, by its number.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
-pub(crate) struct Name(u16);
+pub struct Name(u16);
 
 impl Name {
     /// The empty text.
-    pub(crate) const NONE: Self = Self(0);
+    pub const NONE: Self = Self(0);
 
-    pub(crate) fn is_some(self) -> bool {
+    pub fn is_some(self) -> bool {
         self != Self::NONE
     }
 
     /// Its position in a list of all names.
-    pub(crate) fn index(self) -> usize {
+    pub fn index(self) -> usize {
         self.0 as usize
     }
 
     /// This name, or another one if it is empty.
-    pub(crate) fn or(self, other: Self) -> Self {
+    pub fn or(self, other: Self) -> Self {
         if self.is_some() { self } else { other }
     }
 }
 
 /// All names, each once, numbered in the order in which they were first seen.
 #[derive(Debug)]
-pub(crate) struct Names {
+pub struct Names {
     texts: Vec<Box<str>>,
     numbers: BTreeMap<Box<str>, u16>,
 }
 
 impl Default for Names {
     fn default() -> Self {
-        let mut names = Self {
-            texts: Vec::new(),
+        Self {
+            texts: vec!["".into()],
             numbers: BTreeMap::new(),
-        };
-        names.number("");
-        names
+        }
     }
 }
 
 impl Names {
-    pub(crate) fn number(&mut self, text: &str) -> Name {
+    pub fn number(&mut self, text: &str) -> Name {
+        // Most of the names that a span may have are absent.
+        if text.is_empty() {
+            return Name::NONE;
+        }
         if let Some(number) = self.numbers.get(text) {
             return Name(*number);
         }
@@ -70,23 +81,23 @@ impl Names {
         Name(number)
     }
 
-    pub(crate) fn len(&self) -> usize {
+    pub fn len(&self) -> usize {
         self.texts.len()
     }
 
     /// All texts, by their numbers.
-    pub(crate) fn all(&self) -> impl Iterator<Item = &str> {
+    pub fn all(&self) -> impl Iterator<Item = &str> {
         self.texts.iter().map(|text| &**text)
     }
 
-    pub(crate) fn text(&self, name: Name) -> &str {
+    pub fn text(&self, name: Name) -> &str {
         &self.texts[name.0 as usize]
     }
 }
 
 /// The side of a call on which a span was recorded.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
-pub(crate) enum SpanKind {
+pub enum SpanKind {
     /// Not specified.
     #[default]
     Unknown,
@@ -99,7 +110,7 @@ pub(crate) enum SpanKind {
 
 impl SpanKind {
     /// In the notation of OTLP, Jaeger (`span.kind`) and Zipkin: a word or OTLP's number.
-    pub(crate) fn parse(text: &str) -> Self {
+    pub fn parse(text: &str) -> Self {
         let word = text.strip_prefix("SPAN_KIND_").unwrap_or(text);
         match word.to_ascii_lowercase().as_str() {
             "internal" | "1" => Self::Internal,
@@ -112,19 +123,19 @@ impl SpanKind {
     }
 
     /// Whether the span describes work at another service.
-    pub(crate) fn is_outgoing(self) -> bool {
+    pub fn is_outgoing(self) -> bool {
         matches!(self, Self::Client | Self::Producer)
     }
 
     /// Whether the span was caused by another service.
-    pub(crate) fn is_incoming(self) -> bool {
+    pub fn is_incoming(self) -> bool {
         matches!(self, Self::Server | Self::Consumer)
     }
 }
 
 /// What a span stands for, where that is not a request, a call or a part of a handler.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
-pub(crate) enum Role {
+pub enum Role {
     #[default]
     Plain,
     /// A request of a health check or of monitoring.
@@ -141,75 +152,75 @@ pub(crate) enum Role {
 
 /// Where a span was recorded, within its service. What the span does not say is empty.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
-pub(crate) struct Place {
+pub struct Place {
     /// The pod, container or machine.
-    pub(crate) host: Name,
-    pub(crate) process: Name,
+    pub host: Name,
+    pub process: Name,
     /// The node, or the name of the host, which in a container is often that of the container.
-    pub(crate) machine: Name,
+    pub machine: Name,
 }
 
 /// One span. Times are nanoseconds.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
-pub(crate) struct Span {
+pub struct Span {
     /// The lower 64 bits: some services report no more of the 128.
-    pub(crate) trace: u64,
-    pub(crate) start: u64,
-    pub(crate) id: u64,
+    pub trace: u64,
+    pub start: u64,
+    pub id: u64,
     /// 0: none.
-    pub(crate) parent: u64,
-    pub(crate) duration: u64,
-    pub(crate) service: Name,
-    pub(crate) operation: Name,
+    pub parent: u64,
+    pub duration: u64,
+    pub service: Name,
+    pub operation: Name,
     /// The name of the other side, if the span has it.
-    pub(crate) peer: Name,
+    pub peer: Name,
     /// The queue or topic of a message.
-    pub(crate) queue: Name,
-    pub(crate) place: Place,
+    pub queue: Name,
+    pub place: Place,
     /// The port at which a server got the request; 0 if unknown.
-    pub(crate) port: u16,
+    pub port: u16,
     /// The library that recorded it.
-    pub(crate) scope: Name,
+    pub scope: Name,
     /// A number for its SQL statement, whatever the values in it; 0 without one.
-    pub(crate) statement: u16,
+    pub statement: u16,
     /// How many spans it stands for, in thousandths, if a sampler has said so; otherwise 0.
-    pub(crate) weight: u32,
-    pub(crate) role: Role,
+    pub weight: u32,
+    pub role: Role,
     /// A number for the values of its attributes: calls that ask for different things rarely share it.
-    pub(crate) subject: u16,
-    pub(crate) kind: SpanKind,
-    pub(crate) failed: bool,
+    pub subject: u16,
+    pub kind: SpanKind,
+    pub failed: bool,
     /// Whether it has the status of a response.
-    pub(crate) answered: bool,
+    pub answered: bool,
     /// Whether its end was never reported.
-    pub(crate) open: bool,
+    pub open: bool,
     /// Whether the other side is a data store.
-    pub(crate) store: bool,
+    pub store: bool,
     /// What its HTTP method or its statement does to data.
-    pub(crate) effect: Option<EndpointKind>,
+    pub effect: Option<EndpointKind>,
 }
 
 impl Span {
-    pub(crate) fn end(&self) -> u64 {
+    pub fn end(&self) -> u64 {
         self.start.saturating_add(self.duration)
     }
 }
 
 /// All spans that were read, and the names in them.
 #[derive(Debug, Default)]
-pub(crate) struct Spans {
-    pub(crate) all: Vec<Span>,
-    pub(crate) names: Names,
+pub struct Spans {
+    pub all: Vec<Span>,
+    pub names: Names,
     /// How many claim to last more than [`MAX_DAYS`].
-    pub(crate) too_long: u64,
+    pub too_long: u64,
     /// How many claim to begin after [`MAX_START`].
-    pub(crate) too_late: u64,
+    pub too_late: u64,
     /// Whether a program that tests collectors has invented them.
-    pub(crate) invented: bool,
+    pub invented: bool,
     /// The programming language of services.
-    pub(crate) languages: BTreeMap<Name, Name>,
+    pub languages: BTreeMap<Name, Name>,
     /// Services, each with a name that it has in Kubernetes.
-    pub(crate) aliases: BTreeSet<(Name, Name)>,
+    pub aliases: BTreeSet<(Name, Name)>,
     /// The machines that are nodes of Kubernetes.
-    pub(crate) nodes: BTreeSet<Name>,
+    pub nodes: BTreeSet<Name>,
 }

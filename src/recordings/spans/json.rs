@@ -8,7 +8,7 @@
 use super::attributes::Attributes;
 use super::fields::{SpanFields, SpanOwner, process_key};
 use super::scalar::{Id, Integer, Scalar};
-use super::span::{SpanKind, Spans};
+use super::{SpanKind, Spans};
 use serde::de::{
     Deserialize, DeserializeSeed, Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor,
 };
@@ -16,7 +16,7 @@ use std::fmt::{Formatter, Result as Formatted};
 use std::io::{BufRead, BufReader};
 
 /// Adds all spans of one or more consecutive JSON documents, with or without line breaks between them.
-pub(crate) fn read(input: &mut dyn BufRead, spans: &mut Spans) -> Result<(), serde_json::Error> {
+pub fn read(input: &mut dyn BufRead, spans: &mut Spans) -> Result<(), serde_json::Error> {
     // A separate buffer reads single bytes faster than calls through `dyn`.
     let mut json = serde_json::Deserializer::from_reader(BufReader::with_capacity(1 << 16, input));
     // `end` fails if another document follows, and does not consume it.

@@ -1,21 +1,21 @@
 //! Concurrency over time in a worker pool, connection pool or event loop, and the detection of its limit: at the limit,
 //! no request starts until another ends, and the next one then starts at once.
 
-use super::statistics::median;
+use super::quantiles::median;
 
 /// A time that a request spends in one place. Times are nanoseconds.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(super) struct Stay {
-    pub(super) start: u64,
-    pub(super) end: u64,
+pub struct Stay {
+    pub start: u64,
+    pub end: u64,
     /// When it was ready to enter, if a span shows that.
-    pub(super) came: Option<u64>,
-    pub(super) trace: u32,
+    pub came: Option<u64>,
+    pub trace: u32,
 }
 
 impl Stay {
     /// A stay of which no span shows when it was ready to enter.
-    pub(super) fn new(start: u64, end: u64, trace: u32) -> Self {
+    pub fn new(start: u64, end: u64, trace: u32) -> Self {
         Self {
             start,
             end,
@@ -27,9 +27,9 @@ impl Stay {
 
 /// The stays in one place, such as a process.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Occupancy {
+pub struct Occupancy {
     /// Ordered by start.
-    pub(super) stays: Vec<Stay>,
+    pub stays: Vec<Stay>,
     /// The times at which the number of stays changes, and the number from then on.
     levels: Vec<(u64, u32)>,
     /// How far the clock may be off.
@@ -38,30 +38,30 @@ pub(super) struct Occupancy {
 
 /// A function of the number of stays, summed over time.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Integral {
+pub struct Integral {
     /// For each change of the number: its time, the sum up to then, and the function's value from then on.
     sums: Vec<(u64, f64, f64)>,
 }
 
 /// What happens in places while they are at some level.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
-pub(super) struct AtLevel {
+pub struct AtLevel {
     /// How many more would have entered meanwhile, at the usual rate.
-    pub(super) held_back: f64,
+    pub held_back: f64,
     /// The share of the time.
-    pub(super) share: f64,
+    pub share: f64,
     /// The time from one leaving to the next entering, if that happens much more often at once than by chance.
-    pub(super) handover: Option<u64>,
+    pub handover: Option<u64>,
 }
 
 /// The longest time from one leaving to the next entering, if that one has waited.
-pub(super) const HANDOVER: u64 = 10_000_000;
+pub const HANDOVER: u64 = 10_000_000;
 /// With fewer waits, they may be chance.
 const FEW: usize = 3;
 
 impl Occupancy {
     /// Stays that overlap by `slack` or less do not count as side by side.
-    pub(super) fn new(mut stays: Vec<Stay>, slack: u64) -> Self {
+    pub fn new(mut stays: Vec<Stay>, slack: u64) -> Self {
         stays.sort_unstable();
         let mut changes = Vec::with_capacity(2 * stays.len());
         for stay in &stays {
@@ -85,7 +85,7 @@ impl Occupancy {
     }
 
     /// The most stays at a time.
-    pub(super) fn peak(&self) -> u32 {
+    pub fn peak(&self) -> u32 {
         self.levels
             .iter()
             .map(|(_, level)| *level)
@@ -94,13 +94,13 @@ impl Occupancy {
     }
 
     /// The number of stays that had begun before this time, and had not ended.
-    pub(super) fn before(&self, time: u64) -> u32 {
+    pub fn before(&self, time: u64) -> u32 {
         let next = self.levels.partition_point(|(at, _)| *at < time);
         next.checked_sub(1).map_or(0, |last| self.levels[last].1)
     }
 
     /// From the first start to the last end.
-    pub(super) fn lifetime(&self) -> [u64; 2] {
+    pub fn lifetime(&self) -> [u64; 2] {
         let end = self.stays.iter().map(|stay| stay.end).max();
         [
             self.stays.first().map_or(0, |stay| stay.start),
@@ -108,7 +108,7 @@ impl Occupancy {
         ]
     }
 
-    pub(super) fn integral(&self, of: impl Fn(u32) -> f64) -> Integral {
+    pub fn integral(&self, of: impl Fn(u32) -> f64) -> Integral {
         let mut integral = Integral::default();
         for (time, level) in &self.levels {
             integral.set(*time, of(*level));
@@ -117,7 +117,7 @@ impl Occupancy {
     }
 
     /// The time with this many stays or more.
-    pub(super) fn time_at(&self, least: u32) -> Integral {
+    pub fn time_at(&self, least: u32) -> Integral {
         self.integral(|level| f64::from(u8::from(level >= least)))
     }
 
@@ -136,7 +136,7 @@ impl Occupancy {
 
 impl Integral {
     /// Gives the function a value from this time on, which is not before the last one.
-    pub(super) fn set(&mut self, time: u64, value: f64) {
+    pub fn set(&mut self, time: u64, value: f64) {
         match self.sums.last().copied() {
             Some((.., before)) if before == value => {}
             Some((since, sum, before)) => {
@@ -155,13 +155,13 @@ impl Integral {
         })
     }
 
-    pub(super) fn between(&self, start: u64, end: u64) -> f64 {
+    pub fn between(&self, start: u64, end: u64) -> f64 {
         (self.up_to(end) - self.up_to(start)).max(0.0)
     }
 }
 
 impl AtLevel {
-    pub(super) fn new(places: &[&Occupancy], level: u32) -> Self {
+    pub fn new(places: &[&Occupancy], level: u32) -> Self {
         let (mut held_back, mut at_level, mut lived) = (0.0, 0.0, 0.0);
         // The gaps before stays that are known to have waited; and all gaps, each with the rate of its place.
         let (mut waited, mut gaps, mut any_came) = (Vec::new(), Vec::new(), false);
@@ -200,7 +200,7 @@ impl AtLevel {
 
     /// Whether the level is a limit. With seven Poisson arrivals expected, seeing none has a probability of 0.1 %.
     /// A pool that is always full is not counted: a closed loop of that many clients looks the same.
-    pub(super) fn is_limit(&self) -> bool {
+    pub fn is_limit(&self) -> bool {
         self.held_back >= 7.0 && self.handover.is_some() && self.share < 0.95
     }
 }

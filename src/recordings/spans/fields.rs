@@ -3,7 +3,7 @@
 use super::attributes::Attributes;
 use super::operation;
 use super::scalar::Id;
-use super::span::{MAX_DAYS, MAX_START, Name, Place, Span, SpanKind, Spans};
+use super::{MAX_DAYS, MAX_START, Name, Place, Span, SpanKind, Spans};
 
 /// The maximum number of spans: each needs 72 bytes, and more again when they are grouped.
 const MAX_SPANS: usize = 8_000_000;
