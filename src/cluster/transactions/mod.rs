@@ -186,6 +186,7 @@ impl Transactions {
         &self.plans[self.ongoing[txn].step as usize]
     }
 
+    #[inline(always)]
     fn participation(&self, (txn, number): Claim) -> Participation {
         self.plan(txn).parts[number as usize]
     }

@@ -52,8 +52,9 @@ impl Checker {
 
     /// A transaction begins with these participants. To be reported before anything else about it.
     pub fn begun(&mut self, txn: Txn, participants: &[Site]) {
+        let transaction = self.txns.get_or_default(txn);
         for &participant in participants {
-            self.site(participant, txn).participates = true;
+            transaction.site(participant).participates = true;
         }
     }
 
@@ -67,7 +68,7 @@ impl Checker {
             Message::Prepare { .. } => cost.prepares += 1,
             Message::Vote { vote, .. } => {
                 cost.votes += 1;
-                self.voted(from, txn, *vote);
+                self.violations.extend(transaction.vote(txn, from, *vote));
             }
             Message::Decision { .. } => cost.decisions += 1,
             Message::Ack { .. } => {
@@ -88,19 +89,13 @@ impl Checker {
     /// A participant votes by a message within its site that was not reported to [`Checker::sent`].
     /// Required if it only read.
     pub fn voted(&mut self, site: Site, txn: Txn, vote: Vote) {
-        let state = self.site(site, txn);
-        match vote {
-            Vote::Yes if !state.prepared => {
-                self.violations.push(Violation::VoteBeforeLog { txn, site });
-            }
-            Vote::ReadOnly => state.read_only = true,
-            Vote::Yes | Vote::No => {}
-        }
+        let transaction = self.txns.get_or_default(txn);
+        self.violations.extend(transaction.vote(txn, site, vote));
     }
 
     /// A message with this stamp arrives.
     pub fn received(&mut self, at: Site, msg: &Message, stamp: Stamp) {
-        let chain = &mut self.site(at, msg.txn()).chain;
+        let chain = &mut self.txns.get_or_default(msg.txn()).site(at).chain;
         chain.delays = chain.delays.max(stamp.delays);
         chain.writes = chain.writes.max(stamp.writes);
     }
@@ -116,19 +111,13 @@ impl Checker {
             Record::Committed { .. } => cost.forced_committed += 1,
             Record::Abort { .. } | Record::End { .. } | Record::Aborted { .. } => {}
         }
-        self.stable(at, record);
+        transaction.stable(at, record);
     }
 
     /// A record has become stable without completing a forced write of its own: together with a later record, or
     /// as found after a crash.
     pub fn stable(&mut self, at: Site, record: &Record) {
-        let txn = record.txn();
-        match record {
-            Record::Prepared { .. } => self.site(at, txn).prepared = true,
-            Record::Commit { .. } => self.txns.get_or_default(txn).commit_logged = true,
-            Record::Committed { .. } => self.site(at, txn).committed = true,
-            Record::Abort { .. } | Record::End { .. } | Record::Aborted { .. } => {}
-        }
+        self.txns.get_or_default(record.txn()).stable(at, record);
     }
 
     /// A site decides, in either role.
@@ -196,10 +185,6 @@ impl Checker {
     pub fn forget(&mut self, txn: Txn) {
         self.txns.remove(&txn);
     }
-
-    fn site(&mut self, site: Site, txn: Txn) -> &mut SiteState {
-        self.txns.get_or_default(txn).site(site)
-    }
 }
 
 impl Transaction {
@@ -212,6 +197,24 @@ impl Transaction {
             self.sites.insert(at, (site, SiteState::default()));
         }
         &mut self.sites[at].1
+    }
+
+    /// The rule that a vote breaks.
+    #[inline(always)]
+    fn vote(&mut self, txn: Txn, site: Site, vote: Vote) -> Option<Violation> {
+        let state = self.site(site);
+        state.read_only |= vote == Vote::ReadOnly;
+        (vote == Vote::Yes && !state.prepared).then_some(Violation::VoteBeforeLog { txn, site })
+    }
+
+    #[inline(always)]
+    fn stable(&mut self, at: Site, record: &Record) {
+        match record {
+            Record::Prepared { .. } => self.site(at).prepared = true,
+            Record::Commit { .. } => self.commit_logged = true,
+            Record::Committed { .. } => self.site(at).committed = true,
+            Record::Abort { .. } | Record::End { .. } | Record::Aborted { .. } => {}
+        }
     }
 
     /// The rules that the first commit breaks, which is decided at this site.
