@@ -123,10 +123,10 @@ rules! {
         "use a `delay` well below the timeout, such as `{quantile: 95%, initial: …}`";
     HEDGED_PARTICIPANT:
         "A hedge cannot speed up the work of a participant, because its attempts share an instance or a lock",
-        "use a `retry` instead; a hedge helps in `saga` and `xa`, at another service whose work locks no keys";
+        "use a `retry` instead; a hedge helps in `saga`, `tcc` and `xa`, at another service whose work locks no keys";
     PARTICIPANT_AT_ZERO:
-        "A participant of `two_phase_commit` or `tcc` scales to zero, and the transaction cannot start an instance",
-        "set `autoscale.min` to at least 1, or use `saga` or `xa`";
+        "A participant of `two_phase_commit` scales to zero, and the transaction cannot start an instance",
+        "set `autoscale.min` to at least 1, or use `saga`, `tcc` or `xa`";
     RECOVERY_OUTSIDE_XA:
         "A transaction has a `recovery` job, but its protocol is not `xa`",
         "remove `recovery`, or use `protocol: xa`";

@@ -68,7 +68,11 @@ impl TransactionStep {
         let parts = 0..transaction.participants.len();
         Self {
             is_xa: options.is_xa,
-            is_parallel: !options.is_xa && transaction.protocol != TransactionProtocol::Saga,
+            is_parallel: !options.is_xa
+                && matches!(
+                    transaction.protocol,
+                    TransactionProtocol::TwoPhaseCommit { .. }
+                ),
             locks: parts.map(|part| all_lock || has_keys(part)).collect(),
         }
     }

@@ -170,9 +170,16 @@ workloads: {{users: {{target: shop.buy, policy: p, arrivals: {{poisson: {{rate: 
         ("xa, lock_timeout: 9ms", [plain, keys], "", None),
         ("saga", [hedged, ""], "", None),
         ("saga", [hedged, keys], "", Some(policy)),
-        ("tcc", [hedged, ""], "", Some(policy)),
+        ("tcc", [hedged, ""], "", None),
         ("xa", [plain, ""], from_zero, None),
-        ("tcc", [plain, ""], from_zero, Some("participants.0")),
+        ("tcc", [plain, ""], from_zero, None),
+        ("two_phase_commit", [hedged, ""], "", Some(policy)),
+        (
+            "two_phase_commit",
+            [plain, ""],
+            from_zero,
+            Some("participants.0"),
+        ),
     ] {
         let transaction = format!("protocol: {protocol}, {}", settings.join(", "));
         assert_eq!(
