@@ -29,12 +29,12 @@ pub(crate) struct CompareArgs {
     #[arg(long = "with", value_name = "[NAME:] PATH=VALUE")]
     with: Vec<Written<Variant>>,
 
-    /// Compare the model with this scenario of it, as a setting to choose from; can be repeated. The row without a fault is then
+    /// Compare the model with this scenario of it, as a setting to choose from. The row without a fault is then
     /// always there, and nothing unnamed is added.
     #[arg(long = "setting", value_name = "NAME", conflicts_with = "under_faults")]
     settings: Vec<String>,
 
-    /// Compare in this scenario of the model; repeat it, or give `all`, for a table of settings by scenarios. Without `--with` or
+    /// Compare in this scenario of the model. Several, or `all`, give a table of settings by scenarios. Without `--with` or
     /// `--setting`, the scenarios that change neither faults nor load are the settings.
     #[arg(
         long = "scenario",

@@ -229,7 +229,7 @@ class Searches:
         Args:
             growth: How fast the load grows: a share per `week`, `month`, `quarter` or `year`, such
                 as `5%/month` or `-2%/month`. Give a workload its own by `buyers=8%/month`; several
-                rates are separated by commas, or repeat the flag.
+                rates are separated by commas.
             peak: A month whose demand is multiplied, such as `2028-02=3x`.
             demand: Your own forecast: a CSV or `.xlsx` file with the peak requests per second of
                 each month or quarter, in all or by workload.

@@ -24,7 +24,7 @@ const MAX_EFFORT: f64 = 100.0;
 request! {
     /// Reviews a model: whether it meets its SLOs, until when, what runs out first, and what to buy.
     ReviewRequest with flags {
-        /// How fast the load grows: a share per `week`, `month`, `quarter` or `year`, such as `5%/month` or `-2%/month`. Give a workload its own by `buyers=8%/month`; several rates are separated by commas, or repeat the flag.
+        /// How fast the load grows: a share per `week`, `month`, `quarter` or `year`, such as `5%/month` or `-2%/month`. Give a workload its own by `buyers=8%/month`; several rates are separated by commas.
         #[arg(value_name = "SHARE/PERIOD", allow_hyphen_values = true, action = clap::ArgAction::Append)]
         growth: Option<Written<Growth>>,
         /// A month whose demand is multiplied, such as `2028-02=3x`.

@@ -16,7 +16,7 @@ const NEGLIGIBLE_IN_HARM: f64 = 0.1;
 const NEGLIGIBLE_BEFORE_COST: f64 = 0.01;
 /// Smaller differences in a share without an SLO are a few requests, which would hide the criteria after it.
 const NEGLIGIBLE_SHARE: f64 = 0.001;
-/// The same for the time to recover, which is measured in whole windows.
+/// The same for the time to recover.
 const NEGLIGIBLE_RECOVERY_MS: f64 = 1e3;
 
 impl Criterion {
