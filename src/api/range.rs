@@ -43,7 +43,8 @@ pub(crate) struct CapacityRange {
 }
 
 impl CapacityRange {
-    /// The range always includes the model's own limit, so that it is wide if a recording contradicts that.
+    /// The range never begins below a load that was carried. Otherwise it includes the model's own limit, so that it is
+    /// wide if a recording contradicts that.
     pub(crate) fn new(limits: &Limits<'_>, evidence: Evidence) -> Self {
         let Evidence {
             carried,
@@ -61,7 +62,7 @@ impl CapacityRange {
                 }
                 _ => [low.max(carried), high.min(overload.unwrap_or(high))],
             };
-            [low.min(as_assumed), high.max(as_assumed)]
+            [low.min(as_assumed).max(carried), high.max(as_assumed)]
         };
         let [low, high] = bounded([lowest, highest]);
         let is_wide = high > WIDE_RANGE * low;
@@ -165,9 +166,12 @@ impl CapacityRange {
         let value = found
             .and_then(|found| found.cases.first()?.capacity)
             .unwrap_or(self.as_assumed);
-        let (mut low, high) = (self.low.min(value), self.high.max(value));
+        let mut low = self.low.min(value).max(self.evidence.carried);
+        let high = self.high.max(value);
+        // A load that was carried may have missed the SLOs.
         if loaded.sources.value("slo").is_some() {
             low = low.min(rounded(self.low * value / self.as_assumed));
+            low = low.min(value);
             low = low.min(searched.and_then(|figure| figure.low).unwrap_or(low));
         }
         let figure = FigureRange {

@@ -66,11 +66,15 @@ pub(crate) fn listed(files: &[(String, Content)]) -> Vec<String> {
             _ => (name.clone(), own),
         };
         Some(match content {
-            Content::Spans(_) => format!("{name}: {spans} spans"),
+            Content::Spans(_) => format!("{name}: {}", counted_spans(spans)),
             Content::Other(_) => format!("{name}: {format}"),
         })
     };
     files.iter().filter_map(line).collect()
+}
+
+fn counted_spans(count: usize) -> String {
+    format!("{count} span{}", if count == 1 { "" } else { "s" })
 }
 
 /// What kinds of file there are, each with its number of spans or of files.
@@ -87,7 +91,7 @@ pub(crate) fn formats(files: &[(String, Content)]) -> Vec<String> {
         count => format!("{format} ({count} files)"),
     });
     (spans > 0)
-        .then(|| format!("{spans} spans"))
+        .then(|| counted_spans(spans))
         .into_iter()
         .chain(others)
         .collect()

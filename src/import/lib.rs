@@ -63,6 +63,12 @@ pub mod internal {
         pub in_use: Vec<RecordedUse>,
         /// What only the user can say, the most important first.
         pub questions: Vec<Question>,
+        /// By position in [`Imported::measured`]: the name of the workload, where simulated traces have it.
+        pub measured_names: std::collections::BTreeMap<usize, String>,
+        /// Why there are traces, and nothing is measured.
+        pub why_unmeasured: Option<&'static str>,
+        /// The successful requests per second that traces or metrics have counted.
+        pub throughput: f64,
     }
 
     /// What the user has said about the system, and about the names in its files.
@@ -311,6 +317,7 @@ fn model_of(
         );
         return Err(Unreadable::of("--alias", message));
     }
+    findings.throughput = system.recorded_throughput();
     load_tests::add_kinds(&mut system);
     load_tests::add_traced(&mut system);
     steps.steps = std::mem::take(&mut system.steps);
@@ -334,6 +341,8 @@ fn model_of(
     };
     system.note_gaps();
     findings.account = std::mem::take(&mut system.account);
+    findings.measured_names = std::mem::take(&mut system.measured_names);
+    findings.why_unmeasured = system.why_unmeasured;
     findings.in_use = system.recorded_use();
     findings.questions = std::mem::take(&mut system.questions);
     Ok(Imported {

@@ -21,13 +21,19 @@ pub fn of_rpc(code: &str) -> Option<bool> {
     (FAILED.has(&code) || ANSWERED.has(&code)).then(|| FAILED.has(&code))
 }
 
+/// Whether a proxy has recorded this status of HTTP because its caller had given up: nginx and Traefik write 499, and the
+/// Application Load Balancer of AWS writes 460.
+pub fn is_abandoned(http: u32) -> bool {
+    matches!(http, 460 | 499)
+}
+
 /// Whether a request has failed through no fault of its sender. Clients also mark a wrong request as an error.
 pub fn is_failure(http: Option<u32>, rpc: Option<&str>, is_marked_as_error: bool) -> bool {
     let is_ok = rpc.is_none_or(|code| code == "0" || code.eq_ignore_ascii_case("ok"));
     match (rpc.and_then(of_rpc).filter(|_| !is_ok), http) {
         (Some(has_failed), _) => has_failed,
         (None, Some(408 | 429 | 500..)) => true,
-        (None, Some(400..)) => false,
+        (None, Some(status @ 400..)) => is_abandoned(status),
         _ => is_marked_as_error,
     }
 }
@@ -39,8 +45,8 @@ mod tests {
     #[test]
     fn overload_is_a_failure_and_a_wrong_request_is_none() {
         assert_eq!(
-            [200, 404, 408, 429, 503].map(|code| is_failure(Some(code), None, code > 400)),
-            [false, false, true, true, true]
+            [200, 404, 408, 429, 499, 503].map(|code| is_failure(Some(code), None, code > 400)),
+            [false, false, true, true, true, true]
         );
         for code in [
             "8",

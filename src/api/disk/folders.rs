@@ -58,6 +58,15 @@ pub(crate) fn importable(folder: &Path) -> Result<Vec<PathBuf>, Error> {
     Ok(found)
 }
 
+/// Whether a folder in `parent` has the sources and settings of tests. Maven and Gradle keep those beside `src/main`, as
+/// in `src/it` or `src/integrationTest`. Elsewhere, such a name may be that of a service or a language.
+fn is_of_tests(parent: &Path, name: &str) -> bool {
+    const WITHOUT_TEST_IN_NAME: [&str; 4] = ["it", "e2e", "gatling", "jmh"];
+    let is_named_so =
+        name.to_ascii_lowercase().contains("test") || WITHOUT_TEST_IN_NAME.contains(&name);
+    parent.ends_with("src") && (name == "test" || is_named_so && parent.join("main").is_dir())
+}
+
 /// Adds the files in a folder and in those inside it. Hidden ones are left out, and links to folders, which could
 /// lead in a circle.
 fn find(folder: &Path, found: &mut Vec<PathBuf>) -> Result<(), Error> {
@@ -65,8 +74,7 @@ fn find(folder: &Path, found: &mut Vec<PathBuf>) -> Result<(), Error> {
         let entry = entry.map_err(|error| unreadable(folder, &error))?;
         let (path, name) = (entry.path(), entry.file_name());
         let name = name.to_string_lossy();
-        // Maven and Gradle keep the settings of tests in `src/test`.
-        let is_skipped = SKIPPED.contains(&&*name) || path.ends_with("src/test");
+        let is_skipped = SKIPPED.contains(&&*name) || is_of_tests(folder, &name);
         // .NET copies the settings into its output.
         let is_built = path.ends_with("bin/Debug") || path.ends_with("bin/Release");
         if name.starts_with('.') && !NAMES.contains(&&*name) || is_skipped || is_built {

@@ -1,6 +1,6 @@
 //! How well a model agrees with traces: the latencies and failures of each kind of request.
 
-use super::{Quantile, TOLERANCE, Traced};
+use super::{QUANTILES, Quantile, TOLERANCE, Traced};
 use crate::{Render, Style};
 use model::Model;
 use report::internal::REPEATED_INPUT;
@@ -108,8 +108,12 @@ impl Agreement {
         }
         let mut agreement = Self::default();
         for one in traced {
-            for quantile in one.quantiles(&one.latency_ms, 1) {
-                agreement.add_latency(quantile, &one.service, &record);
+            let quantiles = one.quantiles(&one.latency_ms, 1);
+            if quantiles.len() < QUANTILES.len() {
+                agreement.undecided.extend(one.gap());
+            }
+            for quantile in quantiles {
+                agreement.add_latency(quantile, one.service.as_deref(), &record);
             }
             if let Some(figure) = availability(one, &record) {
                 agreement.add_availability(figure);
@@ -134,7 +138,7 @@ impl Agreement {
     }
 
     /// Adds a measured quantile beside the simulated one, with the interval on the side of the latter.
-    fn add_latency(&mut self, quantile: Quantile, service: &str, record: &RunRecord) {
+    fn add_latency(&mut self, quantile: Quantile, service: Option<&str>, record: &RunRecord) {
         let (mut known, low, high) = (quantile.known, quantile.low, quantile.high);
         let mean = |metric: &str| record.metrics.get(metric).and_then(|metric| metric.mean);
         let Some(simulated) = mean(&known.metric) else {
@@ -154,14 +158,16 @@ impl Agreement {
         // A span begins when a worker takes the request.
         let is_median = Figure::of_metric(&known.metric) == Some(Figure::Latency(Statistic::P50));
         let statistic = if is_median { "mean" } else { "p99" };
-        let wait = mean(&format!("services.{service}.wait.{statistic}")).unwrap_or(0.0);
+        let wait = service.and_then(|name| mean(&format!("services.{name}.wait.{statistic}")));
         if !is_above || figure.agrees() {
             self.figures.push(figure);
         } else if high.is_none() {
             self.undecided.push(format!(
                 "{what}: too few requests. {source} show that it is {low:.3} ms at least, and the model has {simulated:.3} ms"
             ));
-        } else if simulated - wait <= expected + known.spread.max(TOLERANCE * expected) {
+        } else if let Some((service, wait)) = service.zip(wait)
+            && simulated - wait <= expected + known.spread.max(TOLERANCE * expected)
+        {
             self.undecided.push(format!(
                 "{what}: spans show {expected:.3} ms, and the model has {simulated:.3} ms. The queueing delay at {service}, \
                  which no span shows, may be the difference"

@@ -198,7 +198,7 @@ fn of_times(times: &[f64], share: f64) -> Option<(f64, f64)> {
     let of = |times: &[f64]| {
         let mut sorted = times.to_vec();
         sorted.sort_by(f64::total_cmp);
-        (!sorted.is_empty()).then(|| quantile(&sorted, share))
+        quantile(0, &sorted, share)
     };
     let (ms, low, high) = of(times)?;
     let fifths = times.chunks_exact((times.len() / 5).max(1)).filter_map(of);

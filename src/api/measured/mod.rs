@@ -13,6 +13,7 @@ pub(crate) use steps::{Step, Steps};
 use crate::questions::import::read;
 use crate::{Error, Project};
 use model::{Model, Workload};
+use std::collections::BTreeMap;
 use std::path::PathBuf;
 use study::validation::KnownAnswer;
 
@@ -27,9 +28,9 @@ pub(crate) struct Traced {
     pub(crate) workload: String,
     pub(crate) requests: usize,
     pub(crate) failed: usize,
-    /// The first service that has spans.
-    pub(crate) service: String,
-    /// In the order of arrival.
+    /// The service in front of which requests wait before their first span begins. Simulated traces have no such wait.
+    pub(crate) service: Option<String>,
+    /// Of successful requests, in the order of arrival. Those that are missing were faster.
     pub(crate) latency_ms: Vec<f64>,
 }
 
@@ -53,8 +54,13 @@ pub(crate) fn measurements(
         Err(_) if has_tests => Vec::new(),
         imported => imported?.measured,
     };
-    let (traced, mut steps) = (of_workloads(model, &measured), Steps::of(model, found));
-    if traced.is_empty() && (!measured.is_empty() || !has_tests) {
+    let traced = of_workloads(model, &measured, &findings.measured_names);
+    let mut steps = Steps::of(model, found);
+    if let Some(why) = findings.why_unmeasured {
+        steps
+            .notes
+            .insert(0, ("latency cannot be compared".into(), why.into()));
+    } else if traced.is_empty() && (!measured.is_empty() || !has_tests) {
         let targets: Vec<&str> = measured.iter().map(|measured| &*measured.target).collect();
         let (file, targets) = (project.file.display(), targets.join(", "));
         let why = format!("no workload of `{file}` targets an endpoint in the traces");
@@ -66,16 +72,31 @@ pub(crate) fn measurements(
     Ok((traced, steps))
 }
 
-/// The measurements that belong to workloads of a model.
-pub(crate) fn of_workloads(model: &Model, measured: &[import::Measured]) -> Vec<Traced> {
-    let targets = Vec::from_iter(measured.iter().map(|one| &*one.target));
+/// The measurements that belong to workloads of a model. Some have the `names` of their workloads, by their positions.
+pub(crate) fn of_workloads(
+    model: &Model,
+    measured: &[import::Measured],
+    names: &BTreeMap<usize, String>,
+) -> Vec<Traced> {
+    let is_taken = |position: &usize| {
+        let mut workloads = model.workloads.iter();
+        workloads.any(|workload| names.get(position) == Some(&workload.name))
+    };
+    // Workloads with one target may have different policies, so a name decides first.
+    let others = Vec::from_iter((0..measured.len()).filter(|position| !is_taken(position)));
+    let targets = Vec::from_iter(others.iter().map(|position| &*measured[*position].target));
     let traced = |workload: &Workload| {
-        let measured = &measured[target_of(model, workload, &targets)?];
+        let position = match names.iter().find(|(_, name)| **name == workload.name) {
+            Some((position, _)) => *position,
+            None => others[target_of(model, workload, &targets)?],
+        };
+        let measured = &measured[position];
+        let is_at_server = !names.contains_key(&position);
         Some(Traced {
             workload: workload.name.clone(),
             requests: measured.requests,
             failed: measured.failed,
-            service: first_at_work(model, workload.target).to_owned(),
+            service: is_at_server.then(|| first_at_work(model, workload.target).to_owned()),
             latency_ms: measured.latency_ms.clone(),
         })
     };
@@ -120,17 +141,35 @@ pub(crate) struct Quantile {
 }
 
 impl Traced {
+    /// The number of successful requests that have no trace, because only slower ones were kept.
+    pub(crate) fn left_out(&self) -> usize {
+        self.requests - self.failed - self.latency_ms.len()
+    }
+
+    /// Why some of its quantiles are unknown, if requests were left out.
+    pub(crate) fn gap(&self) -> Option<String> {
+        let (workload, kept) = (&self.workload, self.latency_ms.len());
+        (self.left_out() > 0).then(|| {
+            format!(
+                "{workload}: the traces have only the {kept} slowest of {} successful requests; raise `--slowest` of \
+                 `trace`, or shorten its run",
+                kept + self.left_out()
+            )
+        })
+    }
+
     /// The median, p95 and p99 of some of its latencies, by the closest rank, as in the results of runs, with the
-    /// interval that so many requests allow. Those that fewer than `beyond` requests exceed are left out.
+    /// interval that so many requests allow. Those that fewer than `beyond` requests exceed are left out, and so
+    /// are those whose interval reaches requests without a trace.
     pub(crate) fn quantiles(&self, latency_ms: &[f64], beyond: usize) -> Vec<Quantile> {
         let mut sorted = latency_ms.to_vec();
         sorted.sort_by(f64::total_cmp);
-        let count = sorted.len() as f64;
+        let count = (self.left_out() + sorted.len()) as f64;
         // The product may be a little less than the whole number that it stands for.
         let enough = |share: f64| count * (1.0 - share) + 1e-9 >= beyond as f64;
         let quantiles = QUANTILES.into_iter().filter(|(_, share)| enough(*share));
-        let known = quantiles.map(|(name, share)| {
-            let (expected, low, high) = quantile(&sorted, share);
+        let known = quantiles.filter_map(|(name, share)| {
+            let (expected, low, high) = quantile(self.left_out(), &sorted, share)?;
             let known = KnownAnswer {
                 group: "trace".into(),
                 what: format!("{} {name}", self.workload),
@@ -140,18 +179,24 @@ impl Traced {
                 tolerance: TOLERANCE,
                 source: format!("{} requests", self.requests),
             };
-            Quantile { known, low, high }
+            Some(Quantile { known, low, high })
         });
         known.collect()
     }
 }
 
-/// A quantile of at least one sorted value, and the ends of its interval.
-fn quantile(sorted: &[f64], share: f64) -> (f64, f64, Option<f64>) {
-    let rank = (share * sorted.len() as f64).ceil() as usize;
-    let (low, high) = ranks(sorted.len(), share);
-    let at = |rank: usize| sorted[rank.clamp(1, sorted.len()) - 1];
-    (at(rank), low.map_or(0.0, at), high.map(at))
+/// A quantile and the ends of its interval, of some `unknown` values and the larger `sorted` ones. `None` if it or the
+/// lower end is among the former.
+fn quantile(unknown: usize, sorted: &[f64], share: f64) -> Option<(f64, f64, Option<f64>)> {
+    let count = unknown + sorted.len();
+    let at = |rank: usize| {
+        sorted
+            .get(rank.min(count).checked_sub(unknown + 1)?)
+            .copied()
+    };
+    let (low, high) = ranks(count, share);
+    let value = at((share * count as f64).ceil() as usize)?;
+    Some((value, low.map_or(Some(0.0), at)?, high.and_then(at)))
 }
 
 /// The ranks of the values between which a quantile of the distribution is with a probability of 95 %, from the

@@ -10,6 +10,8 @@ const MOST: usize = 9;
 /// A step is an overload if so large a share fails, or if requests take so many times as long as at best.
 const FAILING: f64 = 0.2;
 const WAITING: f64 = 5.0;
+/// The backlog of a step that was carried, as a share of its requests. A load 2 % above the capacity leaves as much.
+const MAX_BACKLOG: f64 = 0.01;
 /// Requests that usually end sooner have not run into a client's timeout.
 const QUICK_MS: f64 = 1_000.0;
 /// The most users, or requests at a time, that a step may have. Its runs may queue six times as many, and still fit
@@ -38,6 +40,17 @@ pub(crate) struct Step {
     pub(crate) is_held_back: bool,
     /// The part of its times that was spent outside of the system.
     pub(crate) outside_ms: f64,
+}
+
+impl Step {
+    /// Whether the system kept up with it. Requests may wait long just below the capacity, but if none failed and
+    /// the wait is a tiny part of the step, no backlog has grown.
+    pub(crate) fn is_carried(&self) -> bool {
+        let longest_ms = MAX_BACKLOG * 1e3 * self.measured.seconds;
+        let has_kept_up =
+            |kind| typical(kind).is_some_and(|ms| kind.failed == 0.0 && ms <= longest_ms);
+        !self.is_overload || self.measured.requests.iter().all(has_kept_up)
+    }
 }
 
 impl Steps {

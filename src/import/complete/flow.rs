@@ -122,6 +122,17 @@ impl Flow {
             .unwrap_or(0.0)
     }
 
+    /// The nanoseconds that a request from outside takes.
+    pub(super) fn mean_latency(&self, system: &System) -> f64 {
+        let times = system.workloads.iter().filter_map(|workload| {
+            let time = self
+                .times
+                .get(&key(&workload.service, &workload.endpoint))?;
+            Some(time * workload.rate.value.mean())
+        });
+        times.sum::<f64>() / system.rate()
+    }
+
     /// The nanoseconds that these steps of a service take.
     pub(super) fn time(&self, from: &str, steps: &[Step]) -> f64 {
         let of = |step: &Step| {

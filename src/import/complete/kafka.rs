@@ -143,7 +143,7 @@ impl Cluster {
                 let mut keys = stated_keys(&queue, system);
                 self.add_brokers(&queue, &mut keys, system);
                 add_group(&queue, &mut keys, system);
-                system.queues[at].keys = keys;
+                system.queues[at].keys.extend(keys);
                 let text = "is taken to be a Kafka topic with messages of 200 bytes and without keys: set its `message_size`, \
                             and `keys` in the workloads";
                 system.note(queue.name, text);
@@ -321,7 +321,7 @@ fn add_group(queue: &Queue, keys: &mut QueueKeys, system: &mut System) {
 
 /// Adds a doubt for the settings of a client that no queue has taken.
 fn note_unused(system: &mut System) {
-    let topics = Vec::from_iter(system.queues.iter().filter(|queue| !queue.keys.is_empty()));
+    let topics = Vec::from_iter(system.queues.iter().filter(|queue| queue.is_topic()));
     let is_unused = |settings: &&KafkaSettings| {
         settings
             .values

@@ -20,6 +20,7 @@ mod pools;
 mod proxied;
 mod rates;
 mod splits;
+mod tested;
 mod unmatched;
 
 pub(crate) use concurrency::SEE_CPU;
@@ -75,6 +76,7 @@ pub(crate) fn complete(rate: Option<f64>, workers: Option<u32>, system: &mut Sys
     splits::apply(system);
     rates::apply(system);
     eureka::add(system);
+    tested::bound_guesses(system);
     let flow = flow::Flow::new(system);
     unmatched::place(&flow, system);
     clients::add(system);

@@ -4,6 +4,7 @@ use super::stretches::{self, Tick};
 use super::{Found, NO_REQUEST};
 use crate::notation::median;
 use crate::notation::requests;
+use crate::notation::status::is_failure;
 use crate::system::{LoadStep, Pace, ParseError, StepRequests};
 use std::collections::BTreeMap;
 
@@ -39,7 +40,9 @@ impl Outcome {
         match status.map(str::parse::<u16>) {
             _ if is_ok => Self::Success,
             None => Self::Failure,
-            Some(Ok(status @ 100..500)) if status != 408 && status != 429 => Self::ClientError,
+            Some(Ok(code @ 100..500)) if !is_failure(Some(code.into()), None, false) => {
+                Self::ClientError
+            }
             Some(_) => Self::ServerError,
         }
     }

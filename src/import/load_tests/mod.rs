@@ -3,7 +3,7 @@
 //! A file has a line for each request (`log`), totals for each second (`locust`), or only the totals of the whole test.
 //! No error quotes a value, as any may be a secret.
 //!
-//! Failed assertions and 4xx responses other than 408 and 429 lower the availability, but do not count as overload. Locust
+//! Failed assertions and 4xx responses other than 408, 429, 460 and 499 lower the availability, but do not count as overload. Locust
 //! records no status codes, so its failures count as overload only if they are slow or vary with the load.
 
 mod jmeter;

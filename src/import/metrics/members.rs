@@ -120,6 +120,22 @@ pub(super) fn is_tool(name: &str) -> bool {
     roles::is_monitoring(&Vec::from_iter(words).join("-"), None) || roles::is_load_generator(name)
 }
 
+/// Whether the metrics count requests, and all of them are probes. Notes their routes if so.
+pub(super) fn note_only_probes(recording: &Recording, system: &mut System) -> bool {
+    let all = all(recording);
+    let is_probe = |member: &Member<'_>| labels::is_probe(member.series, member.family());
+    let Some(first) = all.first().filter(|_| all.iter().all(is_probe)) else {
+        return false;
+    };
+    let routes = (all.iter()).map(|member| labels::route(member.series, member.family()));
+    let routes = Vec::from_iter(BTreeSet::from_iter(routes)).join(", ");
+    let text = format!(
+        "its only requests are health checks and scrapes ({routes}), which are left out: record it while it serves users"
+    );
+    system.note(&*first.series.file, text);
+    true
+}
+
 /// Adds the services whose requests were timed, so that files of configuration find them.
 pub(super) fn outline(recording: &Recording, system: &mut System) {
     let mut all = without_gateways(all(recording), &|_| false);

@@ -166,12 +166,15 @@ impl Series {
         let has = |(label, values): &(&str, Words)| {
             self.labels.get(*label).is_some_and(|it| values.has(it))
         };
-        let http =
-            (self.values(OF_HTTP_STATUS)).find_map(|code| code.replace("xx", "00").parse().ok());
+        let http = self.http_status();
         // Istio writes 0 if no answer came.
         let is_marked =
             http == Some(0) || self.labels.contains_key(OF_ERROR) || OF_FAILURE.iter().any(has);
         status::is_failure(http, self.rpc_status(), is_marked)
+    }
+
+    pub(super) fn http_status(&self) -> Option<u32> {
+        (self.values(OF_HTTP_STATUS)).find_map(|code| code.replace("xx", "00").parse().ok())
     }
 
     pub(super) fn rpc_status(&self) -> Option<&str> {

@@ -5,9 +5,9 @@ use super::meaning::{Meaning, Metric};
 use super::named::NamedMetric;
 use super::series::{Form, LONGEST, Labels, Series};
 use super::tally::bound;
-use super::{guess, labels, targets};
+use super::{guess, labels, members, targets};
 use crate::notation::status;
-use crate::system::{Gap, GapKind, Note, System};
+use crate::system::{ABANDONED, Gap, GapKind, Note, System};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
@@ -45,8 +45,10 @@ pub(super) struct Store {
     pub(super) gaps: BTreeSet<Gap>,
     /// By metric and labels: the first file, and the points.
     parts: BTreeMap<(Meaning, Labels, Form), (Rc<str>, Points)>,
-    /// By file: the number of series that are left out, and their names.
-    left_out: BTreeMap<Rc<str>, (usize, BTreeSet<String>)>,
+    /// The series that are left out, by their labels. Several files may have a part of one.
+    left_out: BTreeSet<Labels>,
+    /// The files that have such series.
+    files_with_left_out: BTreeSet<Rc<str>>,
     notes: BTreeSet<Note>,
 }
 
@@ -70,9 +72,9 @@ impl Store {
         raw.points
             .retain(|(at, value)| at.abs() < 1e12 && value.abs() < 1e18);
         let Some((metric, form)) = guess::meaning(&mut raw, file, query, self) else {
-            let (count, names) = self.left_out.entry(file.clone()).or_default();
-            *count += 1;
-            return names.extend(raw.labels.remove(NAME));
+            self.files_with_left_out.insert(file.clone());
+            self.left_out.insert(raw.labels);
+            return;
         };
         if let Meaning::Requests(metric) = &metric {
             let named = self.named.iter().filter(|named| named.stem == metric.stem);
@@ -87,27 +89,39 @@ impl Store {
         }
     }
 
+    fn note_of_left_out(&self) -> Option<Note> {
+        const SHOWN_NAMES: usize = 3;
+        let first = self.files_with_left_out.first()?;
+        let about = match self.files_with_left_out.len() - 1 {
+            0 => first.to_string(),
+            others => format!("{first} and {others} more"),
+        };
+        let names = self.left_out.iter().filter_map(|labels| labels.get(NAME));
+        let names = BTreeSet::from_iter(names.map(String::as_str));
+        let names = Vec::from_iter(names.into_iter().take(SHOWN_NAMES)).join(", ");
+        let (count, kinds) = (self.left_out.len(), "request rates, durations or CPU usage");
+        let text = match (count, &*names) {
+            (1, "") => format!("1 series is left out, as it shows no {kinds}"),
+            (1, _) => format!("1 series ({names}) is left out, as it shows no {kinds}"),
+            (_, "") => format!("{count} series do not look like {kinds}, and are left out"),
+            _ => format!(
+                "{count} series do not look like {kinds}, and are left out, such as {names}"
+            ),
+        };
+        Some(Note { about, text })
+    }
+
     /// The series of the namespaces that are chosen.
     pub(super) fn finish(
         self,
         is_chosen: &dyn Fn(&Series) -> bool,
         system: &mut System,
     ) -> Recording {
+        let left_out = self.note_of_left_out();
         system.notes.extend(self.notes);
         system.account.gaps.extend(self.gaps);
-        if let Some(first) = self.left_out.keys().next() {
-            let count: usize = self.left_out.values().map(|(count, _)| count).sum();
-            let names = BTreeSet::from_iter(self.left_out.values().flat_map(|(_, names)| names));
-            let names = Vec::from_iter(names.into_iter().take(3).map(String::as_str)).join(", ");
-            let such_as = if names.is_empty() { "" } else { ", such as " };
-            let text = format!(
-                "{count} series do not look like request rates, durations or CPU usage, and are left out{such_as}{names}"
-            );
-            let files = match self.left_out.len() - 1 {
-                0 => first.to_string(),
-                others => format!("{first} and {others} more"),
-            };
-            system.note(files, text);
+        if let Some(Note { about, text }) = left_out {
+            system.note(about, text);
         }
         let mut all: BTreeMap<Meaning, Vec<Series>> = BTreeMap::new();
         let mut start = None;
@@ -133,16 +147,26 @@ impl Store {
                         "requests with an unknown RPC status count as successes",
                     );
                 }
+                let is_abandoned = series.http_status().is_some_and(status::is_abandoned);
+                if is_load && is_abandoned && series.points.iter().any(|(_, count)| *count > 0.0) {
+                    system.doubt("status 499 or 460", ABANDONED);
+                }
                 all.entry(metric).or_default().push(series);
             }
         }
+        let recording = Recording(all);
+        let has_only_probes = members::note_only_probes(&recording, system);
+        let Recording(mut all) = recording;
         for series in all.values_mut() {
             begin_at_zero(series);
             for one in
                 series.extract_if(.., |one| one.form == Form::Counter && one.points.len() < 2)
             {
                 let text = "has counters at one moment, which give no rate: add a later page, query a range of time, or give `--rate`";
-                system.note(&*one.file, text);
+                // A rate of probes would not help.
+                if !has_only_probes {
+                    system.note(&*one.file, text);
+                }
             }
         }
         targets::drop_repeats(&mut all, system);

@@ -1,6 +1,6 @@
 //! What a system did under a steady load: a step of a load test, or a part of a recording.
 
-use super::Note;
+use super::{Note, Origin, Step, System};
 
 /// The steps in some files, and what was left out of them.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -102,5 +102,35 @@ impl LoadStep {
     /// Requests per second, of all kinds together.
     pub fn rate(&self) -> f64 {
         self.requests.iter().map(|kind| kind.count).sum::<f64>() / self.seconds
+    }
+}
+
+/// In a shorter recording, requests may have come in a burst that the system could not sustain.
+const MIN_SECONDS: f64 = 5.0;
+
+impl System {
+    /// The successful requests per second from outside that traces or metrics have counted. There may have been more.
+    pub(crate) fn recorded_throughput(&mut self) -> f64 {
+        if !self.measured.is_empty() && self.traced.seconds >= MIN_SECONDS {
+            let succeeded = self.measured.iter().map(|it| it.requests - it.failed);
+            return succeeded.sum::<usize>() as f64 / self.traced.seconds;
+        }
+        let recorded = self.workloads.iter().map(|workload| &workload.rate);
+        let recorded = recorded.filter(|rate| matches!(rate.origin, Origin::Measured(_)));
+        let rate: f64 = recorded.map(|rate| rate.value.mean()).sum();
+        // At worst, each request passes all steps that fail.
+        let mut succeeding = 1.0;
+        for endpoint in self.services.iter_mut().flat_map(|it| &mut it.endpoints) {
+            Step::walk(&mut endpoint.steps, &mut |step| {
+                if let Step::Fail(share) = step {
+                    succeeding *= 1.0 - share.value;
+                }
+            });
+        }
+        if self.is_timed {
+            rate * succeeding
+        } else {
+            0.0
+        }
     }
 }

@@ -30,14 +30,14 @@ pub(crate) use ledger::Weight;
 pub(crate) use load::{CALLERS_LIMIT, CallLimit, CpuShare, IDLE, Load};
 pub(crate) use load_step::TracedArrivals;
 pub use load_step::{LoadStep, LoadSteps, Pace, StepRequests};
-pub(crate) use notes::ParseError;
+pub(crate) use notes::{ABANDONED, ParseError};
 pub use notes::{Note, Question, Unreadable};
 pub(crate) use occupancy::InUse;
 pub use occupancy::{RecordedUse, UsedResource};
 pub(crate) use origin::{Origin, Sourced};
 pub(crate) use routes::{Paths, Route, Split};
 pub(crate) use runtime::{Holding, Pool, Runtime};
-pub(crate) use settings::{CallSettings, Slot};
+pub(crate) use settings::{CallSettings, Slot, users_of};
 pub(crate) use sites::{Addition, Site, Sites};
 pub(crate) use step::{Endpoint, Need, Step};
 
@@ -60,6 +60,10 @@ pub(crate) struct System {
     pub(crate) workloads: Vec<Workload>,
     /// Measurements of some workloads in traces.
     pub(crate) measured: Vec<Measured>,
+    /// By position in `measured`: the name of the workload, where simulated traces have it.
+    pub(crate) measured_names: BTreeMap<usize, String>,
+    /// Why there are traces, and no measurements.
+    pub(crate) why_unmeasured: Option<&'static str>,
     pub(crate) traced: TracedArrivals,
     /// What load tests and recordings show at steady loads.
     pub(crate) steps: Vec<LoadStep>,
@@ -72,6 +76,8 @@ pub(crate) struct System {
     pub(crate) kafka: Vec<kafka::KafkaSettings>,
     /// Caller, callee, and the time of both directions together.
     pub(crate) links: Vec<(String, String, Sourced<Distribution>)>,
+    /// The time of a message from or to a user, which only simulated traces show.
+    pub(crate) user_latency: Option<Sourced<Distribution>>,
     /// Settings of callers for calls to a service.
     pub(crate) settings: Vec<CallSettings>,
     /// What spans say about calls: the caller, the service that answered, and the host that was asked.
@@ -113,7 +119,7 @@ pub struct Measured {
     /// The number of failed ones among them.
     pub failed: usize,
     /// For each successful request the milliseconds from its arrival at the service to the answer, in the order of
-    /// arrival.
+    /// arrival. Simulated traces have the time that the user waited, and may lack the fastest requests.
     pub latency_ms: Vec<f64>,
 }
 
@@ -246,6 +252,11 @@ pub(crate) struct Queue {
 }
 
 impl Queue {
+    /// Whether it has the settings of a Kafka topic.
+    pub(crate) fn is_topic(&self) -> bool {
+        self.keys.contains_key("preset")
+    }
+
     /// Why its producers and consumers are a guess, if they are.
     pub(crate) fn guess(&self) -> Option<Origin> {
         let broker = self.broker.as_ref()?;

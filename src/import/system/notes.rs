@@ -5,6 +5,10 @@ use crate::notation::names::shown;
 use std::borrow::Borrow;
 use std::collections::{BTreeMap, BTreeSet};
 
+/// The doubt about requests with a status that says that their callers had given up.
+pub(crate) const ABANDONED: &str = "these requests count as failures, but their callers had given up: if that was a \
+                                    timeout, add it to the callers, and remove the step `fail`";
+
 /// Something that is missing in the model, or differs from the files.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct Note {

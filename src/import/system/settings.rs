@@ -54,10 +54,18 @@ impl Slot {
     }
 }
 
+/// No name of a service begins like this.
+const USERS_OF: &str = "users of ";
+
+/// The users of a workload as a caller.
+pub(crate) fn users_of(workload: &str) -> String {
+    format!("{USERS_OF}{workload}")
+}
+
 /// The settings of calls to a service.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct CallSettings {
-    /// The caller; any if the file does not say it.
+    /// The caller; any if the file does not say it. It is empty for all users, and [`users_of`] one workload.
     pub(crate) from: Option<String>,
     pub(crate) to: String,
     /// The called endpoint; any if the file does not say it.
@@ -140,7 +148,9 @@ impl CallSettings {
     pub(crate) fn fits(&self, from: &str, to: &str, endpoint: &str) -> Option<u8> {
         let other =
             |own: &Option<String>, name: &str| own.as_deref().is_some_and(|own| own != name);
-        let fits = self.to == to && !other(&self.from, from) && !other(&self.endpoint, endpoint);
+        let is_of_all_users = self.from.as_deref() == Some("") && from.starts_with(USERS_OF);
+        let is_its_caller = is_of_all_users || !other(&self.from, from);
+        let fits = self.to == to && is_its_caller && !other(&self.endpoint, endpoint);
         fits.then(|| 2 * u8::from(self.endpoint.is_some()) + u8::from(self.from.is_some()))
     }
 }

@@ -322,7 +322,7 @@ fn tables_of_grafana_are_the_load() {
 fn files_without_services_are_refused_with_the_reason() {
     assert!(refused(&[("notes.yaml", "a: 1\n")]).contains("nothing in it is recognised"));
     let memory = r#"{"data": {"resultType": "matrix", "result": [{"metric": {"pod": "a"}, "values": [[1, "0"], [2, "1"]]}]}}"#;
-    assert!(refused(&[("memory.json", memory)]).contains("do not look like request rates"));
+    assert!(refused(&[("memory.json", memory)]).contains("shows no request rates"));
 }
 
 #[test]

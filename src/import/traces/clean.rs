@@ -2,7 +2,7 @@
 
 use crate::notation::Words;
 use recordings::internal::spans::{Name, Names, QUALIFIER, Role, Span, SpanKind, Spans};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The traces that were left out, by service and operation of their first span.
 #[derive(Debug, Default)]
@@ -86,6 +86,28 @@ pub(super) fn users_only(spans: &mut Vec<Span>, names: &Names) -> LeftOut {
     }
     spans.retain(|span| traces.binary_search(&span.trace).is_err());
     left_out
+}
+
+/// A server whose caller had given up has not failed, if the span of that caller has the failure. Returns whether other
+/// such requests are left. The spans are sorted.
+pub(super) fn blame_callers(spans: &mut [Span]) -> bool {
+    let is_abandoned = |span: &Span| span.abandoned && span.kind == SpanKind::Server;
+    let mut is_any_left = false;
+    for trace in spans.chunk_by_mut(|a, b| a.trace == b.trace) {
+        if !trace.iter().any(is_abandoned) {
+            continue;
+        }
+        let failed = trace
+            .iter()
+            .filter(|span| span.failed && span.kind == SpanKind::Client);
+        let failed_calls = BTreeSet::from_iter(failed.map(|call| call.id));
+        for span in trace.iter_mut().filter(|span| is_abandoned(span)) {
+            // In Zipkin, both sides of a call may have one identifier.
+            span.failed = !failed_calls.contains(&span.parent) && !failed_calls.contains(&span.id);
+            is_any_left |= span.failed;
+        }
+    }
+    is_any_left
 }
 
 /// Whether a trace is that of a health check or of monitoring: by who sent it, or by its path.

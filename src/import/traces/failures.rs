@@ -4,18 +4,26 @@ use super::Traces;
 use super::handler::Retries;
 use super::requests::{EndpointId, Target};
 use crate::notation::{digits, duration, guess};
-use crate::system::{CallSettings, Origin, Slot, Sourced, Step, System};
+use crate::system::{CallSettings, Origin, Slot, Sourced, Step, System, users_of};
 use recordings::internal::quantiles::median;
 use recordings::internal::spans::Name;
 use std::collections::BTreeMap;
 
+/// Where a timeout may be. One that traces show is that of an attempt.
+const TIMEOUTS: [Slot; 4] = [
+    Slot::AttemptTimeout,
+    Slot::Timeout,
+    Slot::TimeLimit,
+    Slot::OuterTimeLimit,
+];
+
 /// The attempts of one service's calls to an endpoint.
 #[derive(Default)]
-struct Attempts {
+pub(super) struct Attempts {
     /// The times of those that succeeded.
-    answered: Vec<u64>,
+    pub(super) answered: Vec<u64>,
     /// The times of those that failed without an answer, each with whether the callee worked on.
-    unanswered: Vec<(u64, bool)>,
+    pub(super) unanswered: Vec<(u64, bool)>,
 }
 
 impl Traces {
@@ -29,19 +37,32 @@ impl Traces {
                     .add(seen);
             }
         }
-        for (call, seen) in retries.iter().filter(|(_, seen)| seen.attempts > 1) {
-            let is_independent = !self.add_transient_failures(*call, seen, system);
-            self.add_layer(*call, &[Slot::Retry], retry(seen, is_independent), system);
+        for ((from, id), seen) in retries.iter().filter(|(_, seen)| seen.attempts > 1) {
+            let is_independent = !self.add_transient_failures((*from, *id), seen, system);
+            let (from, layer) = (&self.naming.services[from], retry(seen, is_independent));
+            self.add_layer(from, *id, &[Slot::Retry], layer, system);
         }
-        for (call, attempts) in self.attempts().iter() {
+        for ((from, id), attempts) in self.attempts().iter() {
             if let Some(layer) = attempts.timeout() {
-                let slots = [
-                    Slot::AttemptTimeout,
-                    Slot::Timeout,
-                    Slot::TimeLimit,
-                    Slot::OuterTimeLimit,
-                ];
-                self.add_layer(*call, &slots, layer, system);
+                self.add_layer(&self.naming.services[from], *id, &TIMEOUTS, layer, system);
+            }
+        }
+        for users in &self.users {
+            let Some(id) = users.endpoint(self) else {
+                continue;
+            };
+            let from = users_of(&users.name);
+            if users.retries.attempts > 1 {
+                self.add_layer(
+                    &from,
+                    id,
+                    &[Slot::Retry],
+                    retry(&users.retries, true),
+                    system,
+                );
+            }
+            if let Some(layer) = users.attempts.timeout() {
+                self.add_layer(&from, id, &TIMEOUTS, layer, system);
             }
         }
     }
@@ -109,15 +130,13 @@ impl Traces {
     /// Adds a layer in the first of the slots, unless a file has set one of them.
     fn add_layer(
         &self,
-        (from, id): (Name, EndpointId),
+        from: &str,
+        id: EndpointId,
         slots: &[Slot],
         layer: Sourced<String>,
         system: &mut System,
     ) {
-        let (from, (to, endpoint)) = (
-            &self.naming.services[&from],
-            self.naming.of(&self.requests, id),
-        );
+        let (to, endpoint) = self.naming.of(&self.requests, id);
         let fitting = system
             .settings
             .iter()

@@ -20,8 +20,10 @@ mod placement;
 mod pools;
 mod processes;
 mod quota;
+mod redelivery;
 mod requests;
 mod sharing;
+mod simulated;
 mod software;
 mod statistics;
 mod steps;
@@ -38,6 +40,7 @@ use parts::Part;
 use processes::Processes;
 use recordings::internal::spans::{Name, Spans};
 use requests::{EndpointId, Requests, Target};
+use simulated::{Runs, Users};
 use statistics::Statistics;
 use std::collections::BTreeMap;
 
@@ -46,6 +49,8 @@ pub(crate) struct Traces {
     /// The names and resources; the spans themselves have become the requests.
     spans: Spans,
     requests: Requests,
+    /// The workloads of simulated traces.
+    users: Vec<Users>,
     stats: Statistics,
     naming: Naming,
     processes: BTreeMap<Name, Processes>,
@@ -62,13 +67,16 @@ pub(crate) struct Traces {
 impl Traces {
     /// Adds services, endpoints, queues and workloads. `rate` is that of all workloads, if the user has said it.
     pub(crate) fn add(mut spans: Spans, rate: Option<f64>, system: &mut System) -> Self {
+        let users = simulated::take_users(&mut spans);
         let requests = Requests::from_spans(&mut spans);
-        let stats = Statistics::new(&requests);
+        let mut stats = Statistics::new(&requests);
+        stats.seconds = Runs::of(&users).map_or(stats.seconds, |runs| runs.seconds);
         let mut traces = Self {
             naming: Naming::new(&requests, &stats, &spans.names),
             processes: Processes::of_all(&requests, &stats),
             spans,
             requests,
+            users,
             stats,
             parts: Vec::new(),
             retries: Vec::new(),
@@ -92,6 +100,15 @@ impl Traces {
         system.is_sampled = traces.seen < 1.0;
         (system.traced.seconds, system.traced.share) = (traces.stats.seconds, traces.seen);
         traces.add_workloads(outside, rate, system);
+        if system.measured.is_empty() {
+            system
+                .why_unmeasured
+                .get_or_insert(if traces.requests.delivered.is_empty() {
+                    "the traces show no request at its server"
+                } else {
+                    "the traces have only messages, no requests"
+                });
+        }
         traces
     }
 
@@ -102,6 +119,7 @@ impl Traces {
         let waits = self.add_pools(system);
         self.add_times(&work, &quotas, &waits, system);
         self.add_failure_handling(system);
+        self.add_redelivery(system);
         self.add_balancers(system);
         self.add_notes(system);
     }

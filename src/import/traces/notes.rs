@@ -3,7 +3,7 @@
 use super::Traces;
 use super::requests::{Endpoint, Requests, Target};
 use crate::notation::names;
-use crate::system::System;
+use crate::system::{ABANDONED, System};
 use recordings::internal::spans::{MAX_DAYS, Name, Names};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -27,6 +27,9 @@ impl Traces {
                  and record again. If users call {callee}, replace the call with a workload."
             );
             system.ask(&format!("Does {caller} call {callee}?"), &how);
+        }
+        if self.requests.has_abandoned {
+            system.doubt("status 499 or 460", ABANDONED);
         }
         left_out(&self.requests, &self.spans.names, system);
     }

@@ -16,6 +16,7 @@ impl Traces {
     /// Adds the services with their endpoints and queues. Returns what comes to them from outside.
     pub(super) fn outline(&mut self, system: &mut System) -> Vec<Arrivals> {
         let mut outside = self.add_endpoints(system);
+        outside.extend(self.add_users(system));
         outside.extend(self.add_queues(system));
         let (services, names) = (&self.naming.services, &self.spans.names);
         for (name, service) in services.iter() {
@@ -60,7 +61,11 @@ impl Traces {
         let service_of = |id: EndpointId| &naming.services[&requests.service_of(id)];
         let generators = self.load_generators();
         let makes_load = |id: EndpointId| generators.contains(service_of(id));
-        let arrivals = arrivals(requests, &makes_load);
+        let mut arrivals = arrivals(requests, &makes_load);
+        // What reaches a service from simulated users includes their retries.
+        for id in self.users.iter().filter_map(|users| users.endpoint(self)) {
+            arrivals.remove(&id);
+        }
         let is_named = self.named_endpoints(&makes_load);
         let mut outside = Vec::new();
         for (id, endpoint) in stats.endpoints(requests) {

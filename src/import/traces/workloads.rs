@@ -3,6 +3,7 @@
 use super::Traces;
 use super::parts::unweighted;
 use super::requests::{EndpointId, Requests};
+use super::simulated::Runs;
 use crate::notation::names::{self, UsedNames};
 use crate::system::{Measured, Origin, Rate, Sourced, System, Workload};
 use std::collections::BTreeMap;
@@ -47,6 +48,8 @@ pub(super) struct Arrivals {
     service: String,
     endpoint: String,
     pub(super) weight: f64,
+    /// The name of the workload, if the traces have it.
+    name: Option<String>,
 }
 
 impl Arrivals {
@@ -55,7 +58,13 @@ impl Arrivals {
             service: service.into(),
             endpoint: endpoint.into(),
             weight,
+            name: None,
         }
+    }
+
+    pub(super) fn named(self, name: &str) -> Self {
+        let name = Some(name.to_owned());
+        Self { name, ..self }
     }
 }
 
@@ -64,6 +73,7 @@ impl Traces {
     pub(super) fn share_seen(&self, rate: Option<f64>) -> f64 {
         let share = match rate {
             Some(rate) => self.weight / self.stats.seconds / rate,
+            None if let Some(runs) = Runs::of(&self.users) => runs.share_traced(),
             None => 1.0 / self.requests.scale.unwrap_or(1.0),
         };
         // A rate is seldom exact.
@@ -102,12 +112,13 @@ impl Traces {
             service,
             endpoint,
             weight,
+            name,
         } in outside
         {
-            let name = if names.contains_key(&endpoint) {
-                format!("{service}_{endpoint}")
-            } else {
-                endpoint.clone()
+            let name = match name {
+                Some(name) => name,
+                None if names.contains_key(&endpoint) => format!("{service}_{endpoint}"),
+                None => endpoint.clone(),
             };
             system.workloads.push(Workload {
                 name: names::unused(&name, &mut names),

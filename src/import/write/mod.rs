@@ -10,7 +10,7 @@ use crate::complete;
 use crate::notation::{digits, duration, guess, names};
 use crate::system::data::EndpointKind;
 use crate::system::{
-    Endpoint, Note, Origin, Queue, QueueKeys, Rate, Service, Sourced, System, Workload,
+    Endpoint, Note, Origin, Queue, QueueKeys, Rate, Service, Sourced, System, Workload, users_of,
 };
 use policies::{Policies, Policy};
 use std::collections::BTreeSet;
@@ -161,19 +161,28 @@ impl Writer<'_> {
     }
 
     fn network(&mut self) {
-        let links = &self.system.links;
-        if links.iter().all(|(.., latency)| latency.value.is_zero()) {
+        let (links, users) = (&self.system.links, &self.system.user_latency);
+        if links.iter().all(|(.., latency)| latency.value.is_zero()) && users.is_none() {
             return;
         }
         self.section("network:");
-        let comment = "round trips between services; traces do not show the latency to users";
-        self.commented(1, "links:".into(), comment);
+        let comment = match users {
+            Some(Sourced { value, origin }) => {
+                self.known(1, format!("within_zone: {{latency: {value}}}"), origin);
+                "round trips between services"
+            }
+            None => "round trips between services; traces do not show the latency to users",
+        };
+        if !links.is_empty() {
+            self.commented(1, "links:".into(), comment);
+        }
         for (from, to, Sourced { value, origin }) in links {
-            self.known(
-                2,
-                format!("- {{from: {from}, to: {to}, latency: {value}}}"),
-                origin,
-            );
+            let link = format!("- {{from: {from}, to: {to}, latency: {value}}}");
+            self.known(2, link, origin);
+            // The way back would have the latency of the users again.
+            if users.is_some() && !links.iter().any(|back| (&back.0, &back.1) == (to, from)) {
+                self.line(2, format!("- {{from: {to}, to: {from}, latency: 0s}}"));
+            }
         }
     }
 
@@ -222,18 +231,17 @@ impl Writer<'_> {
                 [only] => format!("consumer: {only}"),
                 all => format!("consumers: [{}]", all.join(", ")),
             };
-            match jobs {
-                _ if !keys.is_empty() => {
-                    self.line(1, format!("{name}:"));
-                    self.part(2, consumers, queue.guess());
-                    self.queue_keys(keys);
-                }
-                Some(Sourced { value, origin }) => {
-                    self.line(1, format!("{name}:"));
-                    self.part(2, consumers, queue.guess());
-                    self.known(2, format!("prefetch: {value}"), origin);
-                }
-                None => self.part(1, format!("{name}: {{{consumers}}}"), queue.guess()),
+            let mut keys = keys.clone();
+            if !queue.is_topic() {
+                let prefetch = jobs.map(|it| Sourced::new(it.value.to_string(), it.origin.clone()));
+                keys.extend(prefetch.map(|count| ("prefetch", count)));
+            }
+            if keys.is_empty() {
+                self.part(1, format!("{name}: {{{consumers}}}"), queue.guess());
+            } else {
+                self.line(1, format!("{name}:"));
+                self.part(2, consumers, queue.guess());
+                self.queue_keys(&keys);
             }
         }
     }
@@ -267,7 +275,10 @@ impl Writer<'_> {
             .find(service)
             .and_then(|service| service.assumed_users.clone());
         self.part(2, format!("target: {service}.{endpoint}"), guess);
-        if let Some(policy) = self.policies.of_call("", service, endpoint) {
+        if let Some(policy) = self
+            .policies
+            .of_call(&users_of(&workload.name), service, endpoint)
+        {
             self.line(2, format!("policy: {policy}"));
         }
         if let Some(Sourced { value, origin }) = &workload.users {

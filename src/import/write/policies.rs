@@ -1,6 +1,6 @@
 //! Turns the settings of calls into named policies.
 
-use crate::system::{CallSettings, Origin, Slot, Sourced, System};
+use crate::system::{CallSettings, Origin, Slot, Sourced, System, users_of};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Whether a layer is more than an assumption, and how specific its settings are.
@@ -42,7 +42,11 @@ impl<'a> Policies<'a> {
             }
         }
         for workload in &system.workloads {
-            policies.name("", &workload.service, &workload.endpoint);
+            policies.name(
+                &users_of(&workload.name),
+                &workload.service,
+                &workload.endpoint,
+            );
         }
         policies
     }

@@ -79,6 +79,15 @@ const KNOWN: &[&str] = &[
     "span.kind",
     "sql",
     "sql.query",
+    "stormglass.kind",
+    "stormglass.replication",
+    "stormglass.request",
+    "stormglass.run.measured_ns",
+    "stormglass.run.requests",
+    "stormglass.seed",
+    "stormglass.workload",
+    "stormglass.workload.failed",
+    "stormglass.workload.succeeded",
     "telemetry.sdk.language",
     "upstream_cluster.name",
     "url.full",
@@ -100,7 +109,7 @@ struct AttributeName {
 
 /// Whether attributes with this name differ between a call and its retry.
 fn is_of_attempt(name: &str) -> bool {
-    const PREFIXES: [&str; 19] = [
+    const PREFIXES: [&str; 20] = [
         "db.response",
         "error",
         "exception",
@@ -119,6 +128,7 @@ fn is_of_attempt(name: &str) -> bool {
         "rpc.status",
         "sampler.",
         "status",
+        "stormglass.",
         "thread.",
     ];
     PREFIXES.iter().any(|prefix| name.starts_with(prefix))

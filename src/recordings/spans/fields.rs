@@ -3,7 +3,8 @@
 use super::attributes::Attributes;
 use super::operation;
 use super::scalar::Id;
-use super::{MAX_DAYS, MAX_START, Name, Place, Span, SpanKind, Spans};
+use super::{MAX_DAYS, MAX_START, Name, Place, Role, SimulatedRequest, Span, SpanKind, Spans};
+use crate::internal::status;
 
 /// The maximum number of spans: each needs 72 bytes, and more again when they are grouped.
 const MAX_SPANS: usize = 8_000_000;
@@ -79,12 +80,23 @@ impl SpanFields {
 
     fn span(&self, Id(trace): Id, Id(id): Id, spans: &mut Spans) -> Span {
         let tags = &self.attributes;
-        let name = self.operation.as_deref().unwrap_or_default();
+        let mut name = self.operation.as_deref().unwrap_or_default();
+        let simulated_kind = tags.any(&["stormglass.kind"]);
+        if simulated_kind.is_some() {
+            let request = SimulatedRequest::of(name, tags, &mut spans.names);
+            spans.simulated.extend(request.map(|it| (trace, it)));
+            // These spans are named `SERVICE.ENDPOINT`.
+            name = name.rsplit('.').next().unwrap_or(name);
+        }
         let kind = match self.kind {
             SpanKind::Unknown => SpanKind::parse(tags.any(&["span.kind"]).unwrap_or_default()),
             kind => kind,
         };
-        let (kind, role) = operation::role(name, kind, tags);
+        let (kind, role) = match simulated_kind {
+            Some("queue") => (kind, Role::Queued),
+            Some(_) => (kind, Role::Plain),
+            None => operation::role(name, kind, tags),
+        };
         let (mut service, place) = self.owner.names(spans);
         if let (false, Some(process)) = (service.is_some(), &self.process) {
             service = spans.names.number(&process_key(process));
@@ -132,6 +144,7 @@ impl SpanFields {
             kind,
             failed: operation::failed(tags, self.failed),
             answered: operation::status(tags).is_some(),
+            abandoned: operation::status(tags).is_some_and(status::is_abandoned),
             store: operation::is_store(name, tags),
             effect: operation::effect(name, tags),
         }

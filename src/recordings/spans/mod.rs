@@ -6,8 +6,10 @@ pub mod json;
 mod operation;
 pub mod protobuf;
 mod scalar;
+mod simulated;
 
 pub use operation::{QUALIFIER, is_method, store_in};
+pub use simulated::{Run, SimulatedRequest};
 
 use model::internal::EndpointKind;
 use std::collections::{BTreeMap, BTreeSet};
@@ -148,6 +150,8 @@ pub enum Role {
     Create,
     /// Asking a broker for messages, or acknowledging them.
     Receive,
+    /// Waiting for a worker, which only simulated traces show.
+    Queued,
 }
 
 /// Where a span was recorded, within its service. What the span does not say is empty.
@@ -192,6 +196,8 @@ pub struct Span {
     pub failed: bool,
     /// Whether it has the status of a response.
     pub answered: bool,
+    /// Whether that status says that the caller had given up.
+    pub abandoned: bool,
     /// Whether its end was never reported.
     pub open: bool,
     /// Whether the other side is a data store.
@@ -223,4 +229,6 @@ pub struct Spans {
     pub aliases: BTreeSet<(Name, Name)>,
     /// The machines that are nodes of Kubernetes.
     pub nodes: BTreeSet<Name>,
+    /// By trace: the requests that `stormglass trace` has written.
+    pub simulated: BTreeMap<u64, SimulatedRequest>,
 }

@@ -56,6 +56,7 @@ fn span_json<'a>(traces: &'a Traces, trace: &'a Trace, index: usize) -> SpanJson
         attributes.integer("stormglass.request", trace.number);
         attributes.integer("stormglass.seed", traces.seed);
         attributes.integer("stormglass.replication", traces.replication.into());
+        add_totals(&mut attributes, traces, &trace.workload);
         if trace.dropped > 0 {
             attributes.integer("stormglass.dropped_spans", trace.dropped);
         }
@@ -82,6 +83,19 @@ fn span_json<'a>(traces: &'a Traces, trace: &'a Trace, index: usize) -> SpanJson
             message: span.outcome.as_deref().unwrap_or_default(),
             code: ERROR,
         }),
+    }
+}
+
+/// Says from how many requests the traces were chosen, so that a reader does not take them for all.
+fn add_totals(attributes: &mut Attributes, traces: &Traces, workload: &str) {
+    let measured_ns = (1e9 * (traces.simulated_s - traces.warmup_s)).round();
+    attributes.integer("stormglass.run.measured_ns", measured_ns as u64);
+    let all = traces.workloads.values();
+    let requests = all.map(|ended| ended.succeeded + ended.failed.values().sum::<u64>());
+    attributes.integer("stormglass.run.requests", requests.sum());
+    if let Some(ended) = traces.workloads.get(workload) {
+        attributes.integer("stormglass.workload.succeeded", ended.succeeded);
+        attributes.integer("stormglass.workload.failed", ended.failed.values().sum());
     }
 }
 

@@ -214,11 +214,17 @@ fn figures(
             }
         }
     }
-    let mut steps = Steps::default();
+    let (mut steps, mut gap) = (Steps::default(), None);
     if !traces.is_empty() {
         let traced;
         (traced, steps) = measurements(model, project, &traces)?;
         for one in traced {
+            // The slowest requests of a run are not the slowest of its halves.
+            if one.left_out() > 0 {
+                fitted.extend(quantiles(&one, &one.latency_ms));
+                gap = gap.or(one.gap());
+                continue;
+            }
             let (first, second) = one.latency_ms.split_at(one.latency_ms.len() / 2);
             fitted.extend(quantiles(&one, first));
             held_back.extend(quantiles(&one, second));
@@ -226,7 +232,7 @@ fn figures(
     }
     if fitted.is_empty() && !steps.all.iter().any(Step::has_figures) {
         let why = "there are too few requests to estimate their latency: 20 of a kind are needed";
-        return Err(Error::input(why));
+        return Err(Error::input(gap.as_deref().unwrap_or(why)));
     }
     for (targets, group) in [(&mut fitted, "fitted"), (&mut held_back, "held back")] {
         for target in targets.iter_mut() {

@@ -3,13 +3,14 @@
 use super::occupancy::{self, CapacityEstimate, Occupancy};
 use super::rivals::Rival;
 use super::{Calibration, account};
-use crate::measured::{self, ENOUGH, Steps, Traced};
+use crate::measured::{ENOUGH, Step, Steps, TOLERANCE, Traced};
 use crate::range::{CapacityRange, Evidence};
 use crate::{Agreement, Style};
 use clock::Duration;
 use import::internal::{RecordedUse, least_work};
-use import::{GapKind, Measured, MetricsAccount};
+use import::{GapKind, MetricsAccount};
 use model::{Alternatives, Loaded, Model, Set, Template, Warmup};
+use report::internal::{rate, resource};
 use schemars::JsonSchema;
 use serde::Serialize;
 use study::assumptions::{Assumed, Ranges, ranked};
@@ -63,6 +64,12 @@ pub struct SelfCheck {
     has_steps: bool,
     #[serde(skip)]
     is_small: bool,
+    /// Why traces give nothing to compare with.
+    #[serde(skip)]
+    pub(super) why_unmeasured: Option<&'static str>,
+    /// The load that the system has carried, if the model cannot.
+    #[serde(skip)]
+    unexplained_load: Option<f64>,
 }
 
 impl SelfCheck {
@@ -72,11 +79,9 @@ impl SelfCheck {
         text: &mut String,
         template: &Template,
         loaded: &Loaded,
-        (measured, steps): (&[Measured], &mut Steps),
+        (traced, steps): (&[Traced], &mut Steps),
         progress: &Progress,
     ) -> Self {
-        let traced = measured::of_workloads(&loaded.model, measured);
-
         let mut check = Self {
             has_traces: !traced.is_empty(),
             has_steps: steps.can_calibrate(),
@@ -95,13 +100,13 @@ impl SelfCheck {
         if !check.has_traces {
             return check;
         }
-        match agreement(&loaded.model, &traced, progress) {
+        match agreement(&loaded.model, traced, progress) {
             Ok((agreement, is_small)) => {
                 (check.agreement, check.is_small) = (agreement, is_small);
                 let own = check.agreement.as_ref();
                 let own = own.filter(|own| is_small && own.disagreeing() > 0);
                 if let Some((rival, found)) =
-                    own.and_then(|own| Rival::find(template, loaded, &traced, own, progress))
+                    own.and_then(|own| Rival::find(template, loaded, traced, own, progress))
                     && template.loaded(&rival.sets()).is_ok()
                     && let Some(new) = model::edited(text, &rival.sets())
                 {
@@ -146,24 +151,26 @@ impl SelfCheck {
         });
     }
 
-    /// What the recordings show of the capacity; `None` if nothing has timed the model.
-    pub(super) fn evidence(&self, model: &Model, steps: &Steps) -> Option<Evidence> {
+    /// What the recordings show of the capacity; `None` if nothing has timed the model. `throughput` is that which
+    /// traces or metrics have counted.
+    pub(super) fn evidence(
+        &mut self,
+        model: &Model,
+        steps: &Steps,
+        throughput: f64,
+    ) -> Option<Evidence> {
+        let capacity = self.capacity.as_ref()?.load;
         // `--rate` may be a load that the system has never had.
-        let own = Load::of(model, None)
-            .ok()?
-            .own()
-            .min(self.capacity.as_ref()?.load);
-        let rates = |is_overload| {
-            let alike = steps
-                .all
-                .iter()
-                .filter(move |step| step.is_overload == is_overload);
-            alike.map(|step| step.measured.rate())
-        };
-        let carried = rates(false).reduce(f64::max).unwrap_or(own);
+        let own = Load::of(model, None).ok()?.own().min(capacity);
+        let (carried, overloads): (Vec<&Step>, Vec<&Step>) =
+            steps.all.iter().partition(|step| step.is_carried());
+        let carried = carried.iter().map(|step| step.measured.rate());
+        let carried = carried.reduce(f64::max).unwrap_or(own.max(throughput));
+        let overloads = overloads.iter().map(|step| step.measured.rate());
+        self.unexplained_load = (carried > (1.0 + TOLERANCE) * capacity).then_some(carried);
         Some(Evidence {
             carried,
-            overload: rates(true).filter(|rate| *rate > carried).reduce(f64::min),
+            overload: overloads.filter(|rate| *rate > carried).reduce(f64::min),
             misfit: self.misfit(),
         })
     }
@@ -196,7 +203,8 @@ impl SelfCheck {
     /// The median factor by which the times and the resources in use are off, of those that disagree.
     fn misfit(&self) -> f64 {
         let off = Vec::from_iter(self.occupancy.iter().filter(|used| !used.agrees));
-        if off.is_empty() && self.failure.is_none() && self.doubt_of_runs(false).is_none() {
+        let has_failed = self.failure.is_some() || self.unexplained_load.is_some();
+        if off.is_empty() && !has_failed && self.doubt_of_runs(false).is_none() {
             return 1.0;
         }
         // Near saturation, a small error of the capacity is a large one of the times. So those of load steps do not count.
@@ -223,7 +231,8 @@ impl SelfCheck {
     /// A capacity with a wide range is not checked, whatever agrees.
     pub(super) fn add_range(&mut self, range: Option<&CapacityRange>) {
         if let Some(capacity) = &mut self.capacity {
-            capacity.is_checked &= range.is_some_and(|range| !range.is_wide());
+            capacity.is_checked &=
+                self.unexplained_load.is_none() && range.is_some_and(|range| !range.is_wide());
         }
     }
 
@@ -254,8 +263,23 @@ impl SelfCheck {
         });
         of_metrics
             .chain(of_occupancy)
+            .chain(
+                self.contradiction()
+                    .map(|it| format!("its capacity is too low ({it}). Correct the model")),
+            )
             .chain(self.doubt_of_runs(is_stopped))
             .collect()
+    }
+
+    /// Says so if the model saturates below a load that the system has carried.
+    fn contradiction(&self) -> Option<String> {
+        let (carried, capacity) = self.unexplained_load.zip(self.capacity.as_ref())?;
+        let (owner, resource) = resource(&capacity.bottleneck);
+        Some(format!(
+            "the system has carried {}, but in the model {owner} runs out of {resource} at about {}",
+            rate(carried),
+            rate(capacity.load)
+        ))
     }
 
     fn doubt_of_runs(&self, is_stopped: bool) -> Option<String> {
@@ -283,7 +307,11 @@ impl SelfCheck {
 
     /// How well the model fits, and what that says about its capacity.
     pub(super) fn page(&self, style: &Style) -> String {
-        self.page_of_runs(style) + &occupancy::page(&self.occupancy, self.capacity.as_ref(), style)
+        let capacity = match self.contradiction() {
+            Some(title) => report::fit::summary(&title, false, &[], &[], style),
+            None => occupancy::capacity_line(self.capacity.as_ref(), style),
+        };
+        self.page_of_runs(style) + &occupancy::page(&self.occupancy, style) + &capacity
     }
 
     /// What the metrics gave and left open, and the assumptions that change the latency under load.
@@ -309,9 +337,10 @@ impl SelfCheck {
             .is_some_and(|metrics| !metrics.gaps.is_empty());
         let count = self.assumed;
         if !self.has_traces && !self.has_steps {
-            return format!(
-                "latency is not checked: there are no traces, and {count} values are assumed\n"
-            );
+            let why = self.why_unmeasured.unwrap_or("there are no traces");
+            let verb = if count == 1 { "value is" } else { "values are" };
+            let title = format!("latency is not checked: {why}, and {count} {verb} assumed");
+            return report::internal::unjudged_summary(&title, &[], &[], style);
         }
         let mut lines = match (&self.agreement, &self.failure) {
             _ if let Some(calibration) = &self.calibration => calibration.page(has_gaps, style),

@@ -12,7 +12,7 @@ pub use check::SelfCheck;
 pub use occupancy::{CapacityEstimate, Occupancy};
 pub use questions::OpenQuestion;
 
-use crate::measured::Steps;
+use crate::measured::{self, Steps};
 use crate::project::unreadable;
 use crate::range::CapacityRange;
 use crate::request::request;
@@ -233,6 +233,9 @@ impl Question for ImportRequest {
             left_out,
             in_use,
             questions: asked,
+            measured_names,
+            why_unmeasured,
+            throughput,
         } = findings;
         let Imported {
             mut model,
@@ -278,20 +281,22 @@ impl Question for ImportRequest {
                 progress,
                 "comparing the model with its recordings (step 1 of 3)",
             );
+            let traced = measured::of_workloads(&loaded.model, &measured, &measured_names);
             let mut check = SelfCheck::of(
                 &mut model,
                 &template,
                 &loaded,
-                (&measured, &mut steps),
+                (&traced, &mut steps),
                 progress,
             );
+            check.why_unmeasured = why_unmeasured;
             let is_unchecked = progress.is_stopped();
 
             begin_open_part(progress, "finding the range of its capacity (step 2 of 3)");
             let mut template = template_of(&model).map_err(invalid)?;
             let mut loaded = template.loaded(&[]).map_err(invalid)?;
             check.add_occupancy(&loaded.model, &in_use, progress);
-            let evidence = check.evidence(&loaded.model, &steps);
+            let evidence = check.evidence(&loaded.model, &steps, throughput);
             let work = evidence
                 .filter(|_| !is_work_stated)
                 .and_then(|evidence| check.tested_work(&loaded, evidence));

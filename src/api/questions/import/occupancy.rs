@@ -120,12 +120,8 @@ impl Occupancy {
     }
 }
 
-/// What was checked, and what that says about the capacity.
-pub(super) fn page(
-    all: &[Occupancy],
-    capacity: Option<&CapacityEstimate>,
-    style: &Style,
-) -> String {
+/// What was checked.
+pub(super) fn page(all: &[Occupancy], style: &Style) -> String {
     let mut page = String::new();
     if !all.is_empty() {
         let mut kinds = Vec::from_iter(all.iter().map(Occupancy::what));
@@ -150,6 +146,11 @@ pub(super) fn page(
             style,
         );
     }
+    page
+}
+
+/// What limits the model, and whether a recording confirms that.
+pub(super) fn capacity_line(capacity: Option<&CapacityEstimate>, style: &Style) -> String {
     let title = match capacity {
         None => "capacity is unchecked".to_owned(),
         Some(CapacityEstimate {
@@ -168,5 +169,5 @@ pub(super) fn page(
             }
         }
     };
-    page + &unjudged_summary(&title, &[], &[], style)
+    unjudged_summary(&title, &[], &[], style)
 }

@@ -39,6 +39,7 @@ mod markdown;
 mod metrics;
 mod nodes;
 #[cfg(unix)]
+mod own_traces;
 mod packages;
 mod places;
 mod plan;
@@ -55,6 +56,7 @@ mod prometheus;
 mod quantities;
 mod range;
 mod ranking;
+mod recorded_facts;
 mod replay;
 mod report;
 #[cfg(unix)]

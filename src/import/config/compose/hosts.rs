@@ -2,7 +2,7 @@
 
 use super::{Service, environment};
 use crate::config::document::Node;
-use crate::config::files::Files;
+use crate::config::files::{Files, Network};
 use crate::notation::Words;
 
 /// The names that only one service can have.
@@ -45,7 +45,7 @@ pub(super) fn aliases(service: &Service, files: &Files) -> Vec<String> {
             }
         }
     }
-    let is_on_machine = node.get("network_mode").text() == Some("host");
+    let is_on_machine = is_on_machine(service);
     for (key, value) in settings {
         let (host, end) = value.rsplit_once([':', '/', '=']).unwrap_or(("", &value));
         let is_socket = end.ends_with(".sock") || end.ends_with(".socket");
@@ -62,6 +62,20 @@ pub(super) fn aliases(service: &Service, files: &Files) -> Vec<String> {
         others.push(format!(":{port}"));
     }
     others
+}
+
+pub(super) fn is_on_machine(service: &Service) -> bool {
+    service.node.get("network_mode").text() == Some("host")
+}
+
+/// The network of a service, whose name in the model is `own`.
+pub(super) fn network(service: &Service, own: &str, files: &Files) -> Network {
+    if is_on_machine(service) {
+        return Network::Host;
+    }
+    let mode = service.node.get("network_mode").str();
+    let joined = (mode.strip_prefix("service:")).or(mode.strip_prefix("container:"));
+    Network::Of(joined.map_or(own.to_owned(), |name| files.service_or_new(name)))
 }
 
 /// Whether a program that listens at this host does so for all: `http://*`.

@@ -3,7 +3,7 @@
 
 use super::{Service, environment, hosts, image};
 use crate::config::files::addresses::{addresses, is_own_address};
-use crate::config::files::{Files, is_socket, local_port};
+use crate::config::files::{Files, is_loopback, is_socket, local_port};
 use crate::notation::names;
 use crate::system::System;
 use std::collections::{BTreeMap, BTreeSet};
@@ -145,7 +145,11 @@ fn balanced(
     }
     let mut pools = Vec::new();
     for proxy in &files.proxies {
+        // In a network of its own, a proxy reaches no published port at `127.0.0.1`.
+        let is_apart = reader(proxy.file).is_some_and(|at| !hosts::is_on_machine(&services[at]));
         for (name, servers) in &proxy.pools {
+            let mut servers = servers.clone();
+            servers.retain(|server| !is_apart || !is_loopback(server));
             let found = servers.iter().filter_map(|server| {
                 let mut keys = Files::keys_of(server).into_iter();
                 keys.find_map(|key| places.get(&*key)).copied()
@@ -162,7 +166,7 @@ fn balanced(
                 others.iter().for_each(|other| groups.join(*first, *other));
                 pools.push(Pool {
                     name: name.clone(),
-                    servers: servers.clone(),
+                    servers,
                     first: *first,
                 });
             }

@@ -275,6 +275,7 @@ impl ComposeServices {
                 image: image(&service.node).unwrap_or_default(),
                 ports: ports.map(|(_, inside)| inside).collect(),
                 variables: variables.map(|(name, value, _)| (name, value)).collect(),
+                network: hosts::network(service, model_name, files),
             });
         }
         for file in files.settings.clone() {

@@ -3,7 +3,7 @@
 use super::policy::{self, Limits, Policy, Protocol, Thresholds};
 use super::{by_default, ejection, time};
 use crate::config::document::Node;
-use crate::config::files::{Files, local_port};
+use crate::config::files::{Files, is_loopback};
 use crate::config::parts::Backend;
 use crate::config::proxies::routes::Layers;
 use crate::notation::{self, Balancer, FlowMap};
@@ -76,16 +76,19 @@ impl<'a> Cluster<'a> {
         let name = node.get("name").str();
         let addresses = socket_addresses(node);
         let addresses: Vec<&str> = addresses.iter().map(|address| &**address).collect();
-        let is_local = |address: &&str| local_port(address).is_some();
         let backend = Backend {
             proxy: from,
             name,
             addresses: &addresses,
             place: node,
         };
+        let is_alone = |address| match files.beside(from) {
+            Some(services) => services.len() == 1,
+            None => files.service(address).is_none(),
+        };
         let service = match *addresses {
             // The address is that of the sidecar's own service.
-            [only] if is_local(&only) && files.service(only).is_none() => from.to_owned(),
+            [only] if is_loopback(only) && is_alone(only) => from.to_owned(),
             _ => backend.service(files, system),
         };
         if is_monitoring(&service, None) {
@@ -98,7 +101,7 @@ impl<'a> Cluster<'a> {
             count.value as usize == addresses.len() && addresses.iter().all(is_own)
         });
         if addresses.len() > 1 {
-            if addresses.iter().all(is_local) {
+            if addresses.iter().all(|address| is_loopback(address)) {
                 let addresses = addresses.join(", ");
                 let text = format!("{addresses} are instances of {service}, which listens there");
                 system.note_at(node, text);

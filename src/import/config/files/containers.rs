@@ -2,6 +2,7 @@
 
 use super::Files;
 use crate::config::document::variables::Variables;
+use std::collections::BTreeSet;
 
 /// What the configuration of a proxy tells before any service is known.
 pub(crate) struct Proxy {
@@ -21,6 +22,16 @@ pub(crate) struct Container {
     /// The ports that others may use.
     pub(crate) ports: Vec<String>,
     pub(crate) variables: Variables,
+    pub(crate) network: Network,
+}
+
+/// The network in which a container has its `127.0.0.1`.
+#[derive(Clone, PartialEq, Eq)]
+pub(crate) enum Network {
+    /// That of its machine, on which other containers publish their ports.
+    Host,
+    /// That of a service: its own, unless it has joined another.
+    Of(String),
 }
 
 impl Container {
@@ -82,6 +93,14 @@ impl Files {
                 self.readers.insert(file, service);
             }
         }
+    }
+
+    /// The services that a proxy reaches at `127.0.0.1`, itself among them. `None` if it is in the network of its
+    /// machine, or no container runs it: then any service may have a port there.
+    pub(crate) fn beside(&self, proxy: &str) -> Option<BTreeSet<&str>> {
+        let own = self.containers.iter().find(|one| one.service == proxy)?;
+        let beside = (self.containers.iter()).filter(|one| one.network == own.network);
+        (own.network != Network::Host).then(|| beside.map(|one| &*one.service).collect())
     }
 
     /// The major and minor version in the tag of the image of a program.

@@ -4,6 +4,7 @@ use super::{Files, file_name, is_socket};
 use crate::notation::units::letters;
 use crate::notation::{Words, names};
 use std::collections::BTreeMap;
+use std::net::Ipv4Addr;
 use std::ops::Deref;
 
 /// By host name, `:port` of this machine, or name of a socket: the service.
@@ -47,6 +48,15 @@ fn spelling(name: &str) -> String {
 /// The port in an address of the same machine.
 pub(crate) fn local_port(address: &str) -> Option<&str> {
     (address.strip_prefix("localhost:")).or(address.strip_prefix("127.0.0.1:"))
+}
+
+/// Whether an address stays within the network of the container or the machine that uses it.
+pub(crate) fn is_loopback(address: &str) -> bool {
+    let is_host = |host: &str| {
+        Words("localhost 0.0.0.0 [::1] ::1").has(host)
+            || host.parse().is_ok_and(|ip: Ipv4Addr| ip.is_loopback())
+    };
+    is_host(address) || (address.rsplit_once(':')).is_some_and(|(host, _)| is_host(host))
 }
 
 impl Files {

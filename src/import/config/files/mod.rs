@@ -8,9 +8,9 @@ mod hosts;
 mod program;
 mod variables;
 
-pub(super) use containers::{Container, Proxy};
+pub(super) use containers::{Container, Network, Proxy};
 pub(super) use format::{Caller, Format};
-pub(super) use hosts::local_port;
+pub(super) use hosts::{is_loopback, local_port};
 pub(super) use program::Program;
 
 use super::document::variables::Variables;

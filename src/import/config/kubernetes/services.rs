@@ -4,7 +4,7 @@ use super::autoscale::Scaler;
 use super::pods::{self, containers, image, main_container, probe, shutdown, startup};
 use super::{DEFAULTS, Objects, Workload, variables};
 use crate::config::document::Node;
-use crate::config::files::{Container, Files, Program, Version};
+use crate::config::files::{Container, Files, Network, Program, Version};
 use crate::notation::Words;
 use crate::system::roles::add_role;
 use crate::system::{Origin, Service, Sourced, System};
@@ -171,6 +171,11 @@ impl Workload<'_> {
                 .with_command(&command, &args)
                 .with_variables(variables),
         );
+        let network = if pods::spec(self).get("hostNetwork").peek() == "true" {
+            Network::Host
+        } else {
+            Network::Of(self.service.clone())
+        };
         for container in containers(self) {
             let variables = objects.variables(self, container).into_iter();
             let ports = container.get("ports").items().iter();
@@ -180,6 +185,7 @@ impl Workload<'_> {
                 image: container.get("image").str().to_owned(),
                 ports: ports.map(str::to_owned).collect(),
                 variables: variables.map(|(name, value, _)| (name, value)).collect(),
+                network: network.clone(),
             });
         }
     }

@@ -5,7 +5,8 @@ use super::likeness::most_like;
 use super::settings::{ask, ask_for_alias, named_in_code};
 use crate::config::document::Node;
 use crate::config::files::addresses::is_local;
-use crate::config::files::{Files, is_socket};
+use crate::config::files::{Files, is_loopback, is_socket};
+use crate::notation::names;
 use crate::system::roles::Role;
 use crate::system::{Origin, System};
 use std::collections::BTreeSet;
@@ -23,6 +24,9 @@ pub(crate) struct Backend<'a> {
 impl Backend<'_> {
     /// Its service. One that is new is named after the servers.
     pub(crate) fn service(&self, files: &Files, system: &mut System) -> String {
+        if let Some(service) = self.beside_proxy(files, system) {
+            return service;
+        }
         let service = files.of_servers(self.addresses, self.name);
         let known = self
             .addresses
@@ -42,6 +46,13 @@ impl Backend<'_> {
     pub(crate) fn known_service(&self, files: &Files, system: &mut System) -> Option<String> {
         let to = files.of_servers(self.addresses, self.name);
         if files.hosts.values().all(|service| service == self.proxy) || system.find(&to).is_some() {
+            // Deployed, it has another address than this one, which no file shows.
+            if self
+                .neighbours(files)
+                .is_some_and(|beside| !beside.contains(&*to))
+            {
+                return Some(self.assume(to, system));
+            }
             return Some(to);
         }
         let is_remote = self
@@ -62,6 +73,39 @@ impl Backend<'_> {
         }
     }
 
+    /// The services in the network of the proxy's container, if all of its addresses stay there.
+    fn neighbours<'a>(&self, files: &'a Files) -> Option<BTreeSet<&'a str>> {
+        let is_loopback = self.addresses.iter().all(|address| is_loopback(address));
+        (files.beside(self.proxy)).filter(|_| is_loopback && !self.addresses.is_empty())
+    }
+
+    /// Its service, if it is in the network of the proxy's container: the only other one there, or else a process that
+    /// no deployment file has.
+    fn beside_proxy(&self, files: &Files, system: &mut System) -> Option<String> {
+        let mut others = self.neighbours(files)?;
+        others.remove(self.proxy);
+        if let Some(given) = system.alias(self.proxy, self.name) {
+            return Some(given);
+        } else if others.len() == 1 {
+            return others.first().map(|only| (*only).to_owned());
+        }
+        // The name of the group may be that of another container, and so may what its port suggests.
+        let mut service = names::service(self.name);
+        if files.described.contains_key(&service)
+            || service.starts_with(|c: char| c.is_ascii_digit())
+        {
+            service = names::service(&format!("{}-app", self.proxy));
+        }
+        let (addresses, proxy) = (self.addresses.join(", "), self.proxy);
+        let text = format!(
+            "{addresses} is in the container of {proxy}: {service} stands for what listens there. If that is another \
+             service, add `--alias {}=SERVICE`",
+            self.name
+        );
+        system.doubt_at(self.place, text);
+        Some(service)
+    }
+
     /// The deployed service that it is likely to be, or else `service`.
     pub(crate) fn deployed_or(
         &self,
@@ -69,6 +113,9 @@ impl Backend<'_> {
         files: &Files,
         system: &mut System,
     ) -> String {
+        if let Some(service) = self.beside_proxy(files, system) {
+            return service;
+        }
         let is_known =
             |name: &str| files.described.contains_key(name) || files.service(name).is_some();
         // Recordings show better than names which service is behind a proxy.

@@ -152,7 +152,7 @@ fn gauges_are_no_requests() {
     let answer = Recording::default()
         .gauge("pod_condition", "status=true job=web", 1.0)
         .text();
-    has(&refused(&[("a.json", &answer)]), &["such as pod_condition"]);
+    has(&refused(&[("a.json", &answer)]), &["(pod_condition)"]);
 }
 
 /// The names and labels are those of Envoy 1.40.2's `/stats/prometheus`.
@@ -185,4 +185,28 @@ envoy_cluster_upstream_rq_time_count{envoy_cluster_name="api"} 1000
     let model = import(vec![source], &options).unwrap().model;
     is_near(means(&model, "api").compute_ms, 100.0, &model);
     has(&model, &["rate: 40/s", "fail: 5%", "call: api."]);
+}
+
+#[test]
+fn a_page_with_only_probes_is_refused_for_that_reason() {
+    let page = page(4.0, "").replace("/a\\\"}", "/actuator/prometheus");
+    let page = page.replace("jvm_threads_live", "disk_free_bytes");
+    for files in [
+        &[("shop.prom", &*page)][..],
+        &[("shop-1.prom", &*page), ("shop-2.prom", &*page)],
+    ] {
+        let refusal = refused(files);
+        has(&refusal, &["/actuator/prometheus", " 1 series "]);
+        assert!(!refusal.contains("give no rate"), "{refusal}");
+    }
+}
+
+#[test]
+fn requests_whose_callers_had_given_up_are_failures() {
+    let pages = [
+        page(1_000.0, ""),
+        page(1_120.0, "").replace("\"500\"", "\"499\""),
+    ];
+    let (model, _) = imported(&[("shop-1.prom", &pages[0]), ("shop-2.prom", &pages[1])]);
+    has(&model, &["fail: 20%", "status 499"]);
 }

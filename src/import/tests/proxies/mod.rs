@@ -3,6 +3,7 @@
 mod checks;
 mod containers;
 mod haproxy;
+mod loopback;
 mod nginx;
 mod replicas;
 mod traced;

@@ -3,8 +3,9 @@
 mod calls;
 mod limits;
 
-use super::clean::{LeftOut, shorten_names, users_only};
+use super::clean::{LeftOut, blame_callers, shorten_names, users_only};
 use super::irregular::{Irregularities, background, only_clients, without_fragments};
+use super::redelivery::Deliveries;
 use super::tree::Tree;
 use crate::system::CallLimit;
 use crate::system::data::EndpointKind;
@@ -141,6 +142,9 @@ pub(crate) struct Requests {
     pub(crate) limits: BTreeMap<(Name, Name), CallLimit>,
     /// Messages that came from outside, by queue.
     pub(crate) delivered: BTreeMap<Name, u64>,
+    pub(super) deliveries: Deliveries,
+    /// Whether requests count as failed because callers without a span had given up.
+    pub(super) has_abandoned: bool,
     /// Messages that a consumer has fetched itself, by queue: their producer may be in another trace.
     fetched: BTreeMap<Name, u64>,
     /// Services that only call others: second names, under which processes record their calls.
@@ -166,12 +170,14 @@ impl Requests {
         without_fragments(&mut spans.all);
         let left_out = users_only(&mut spans.all, &spans.names);
         let joined = super::broken::join(&mut spans.all);
+        let has_abandoned = blame_callers(&mut spans.all);
         let all = std::mem::take(&mut spans.all);
         let clients = only_clients(&all, &spans.names);
         let mut requests = Self {
             background: background(&all, &spans.names),
             joined,
             left_out,
+            has_abandoned,
             ..Self::default()
         };
         requests.irregular.invented = spans.invented;
@@ -358,6 +364,7 @@ impl Requests {
             if !consumers.contains(&endpoint) {
                 consumers.push(endpoint);
             }
+            self.deliveries.add(queue, endpoint, span, parent);
             if parent.is_none() && tree.is_first(at) {
                 *self.delivered.entry(queue).or_default() += u64::from(self.weight);
             } else if parent.is_some_and(|parent| parent.role == Role::Receive) {

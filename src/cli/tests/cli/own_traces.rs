@@ -1,0 +1,146 @@
+//! What `trace` writes, `validate`, `fit` and `import` read as the system that made it.
+
+use crate::support::{assert_near, folder, read, stormglass};
+use serde_json::Value;
+use std::fs;
+use tempfile::TempDir;
+
+/// Two workloads share an endpoint, and one has the name of a service. Only that one retries.
+const SHOP: &str = "\
+run: {duration: 42s, warmup: 2s}
+network: {within_zone: {latency: 2ms}}
+policies: {patient: [{retry: {attempts: 2}}]}
+services:
+  web:
+    workers: 16
+    endpoints: {page: [{compute: {exponential: {mean: 20ms}}}, {call: stock.count}, {publish: mails}]}
+  stock: {workers: 16, endpoints: {count: [{compute: 5ms}, {fail: 20%}]}}
+  mailer: {endpoints: {send: [{compute: 1ms}]}}
+queues: {mails: {consumer: mailer.send}}
+workloads:
+  guests: {target: web.page, arrivals: {poisson: {rate: 10/s}}}
+  stock: {target: web.page, policy: patient, arrivals: {poisson: {rate: 10/s}}}
+";
+const SERVER: &str = "\
+run: {duration: 42s, warmup: 2s}
+network: {within_zone: {latency: 5ms}}
+policies: {client: [{retry: {attempts: 2}}]}
+services:
+  api:
+    workers: 16
+    endpoints: {get: [{compute: {exponential: {mean: 20ms}}}, {call: db.query}, {fail: 30%}]}
+  db: {workers: 16, endpoints: {query: [{compute: 5ms}]}}
+workloads:
+  users: {target: api.get, policy: client, arrivals: {poisson: {rate: 20/s}}}
+";
+const ALL: &str = "--slowest 1000 --failed 1000";
+const TRACES: &str = "t/traces.otlp.json";
+
+fn traced(model: &str, flags: &str) -> TempDir {
+    let dir = folder(&[("m.yaml", model)]);
+    stormglass(dir.path(), &*format!("trace m.yaml --out t {flags}"), 0);
+    dir
+}
+
+fn ask(dir: &TempDir, line: &str) -> Value {
+    let (json, _) = stormglass(dir.path(), &*format!("{line} --format json"), 0);
+    serde_json::from_str(&json).unwrap()
+}
+
+/// The measured value of a metric in the result of `validate`.
+fn measured<'a>(result: &'a Value, metric: &str) -> &'a Value {
+    let mut figures = result["figures"].as_array().unwrap().iter();
+    let found = figures.find(|figure| figure["metric"] == metric);
+    found.map_or(&Value::Null, |figure| &figure["expected"])
+}
+
+fn keys(map: &Value) -> Vec<&str> {
+    Vec::from_iter(map.as_object().unwrap().keys().map(String::as_str))
+}
+
+#[test]
+fn each_workload_is_compared_with_what_its_users_saw() {
+    let dir = traced(SHOP, ALL);
+    let result = ask(&dir, &format!("validate m.yaml --against {TRACES}"));
+    assert!(measured(&result, "guests.latency.p50").is_number());
+    // One attempt fails in 20 % of the cases, and two in 4 %.
+    assert_near(measured(&result, "guests.availability"), 0.8, 0.06);
+    assert_near(measured(&result, "stock.availability"), 0.96, 0.03);
+    let slower =
+        format!("validate m.yaml --against {TRACES} --set network.within_zone.latency=9ms");
+    stormglass(dir.path(), &*slower, 1);
+}
+
+#[test]
+fn an_import_has_the_services_queues_and_workloads_of_the_model() {
+    let dir = traced(SHOP, ALL);
+    ask(&dir, &format!("import {TRACES} --out i.yaml --time 20s"));
+    let run = ask(&dir, "run i.yaml --set run.duration=200s");
+    assert_eq!(keys(&run["services"]), ["mailer", "stock", "web"]);
+    assert_eq!(keys(&run["workloads"]), ["guests", "stock"]);
+    assert_eq!(keys(&run["queues"]), ["mails"]);
+    assert_near(&run["metrics"]["guests.availability"]["mean"], 0.8, 0.05);
+    assert_near(&run["metrics"]["stock.availability"]["mean"], 0.96, 0.03);
+}
+
+#[test]
+fn an_import_has_the_rate_the_retries_and_the_latency_of_the_users() {
+    let dir = traced(SERVER, ALL);
+    let imported = ask(&dir, &format!("import {TRACES} --out i.yaml"));
+    let figures = imported["check"]["agreement"]["figures"]
+        .as_array()
+        .unwrap();
+    assert_eq!(figures.len(), 4);
+    assert!(figures.iter().all(|it| it["agrees"] == true), "{imported}");
+    let run = ask(&dir, "run i.yaml --set run.duration=400s");
+    let mean = |metric: &str| &run["metrics"][metric]["mean"];
+    assert_near(mean("users.availability"), 1.0 - 0.3 * 0.3, 0.03);
+    assert_near(mean("users.goodput"), 20.0 * 0.91, 0.1);
+    // An attempt takes 25 ms and four messages of 5 ms. Of the successful requests, 0.21 in 0.91 have had two.
+    assert_near(mean("users.latency.mean"), 45.0 * (1.0 + 0.21 / 0.91), 0.1);
+}
+
+#[test]
+fn fit_finds_a_value_of_the_model() {
+    let dir = traced(SERVER, ALL);
+    let guess = "{compute: {assumed: 20ms, between: [1ms, 50ms]}}";
+    fs::write(
+        dir.path().join("g.yaml"),
+        SERVER.replace("{compute: 5ms}", guess),
+    )
+    .unwrap();
+    let result = ask(&dir, &format!("fit g.yaml --to {TRACES}"));
+    let best = result["found"][0]["best"].as_str().unwrap();
+    let ms: f64 = best.trim_end_matches("ms").parse().unwrap();
+    assert!((2.0..8.0).contains(&ms), "{result}");
+}
+
+#[test]
+fn the_slowest_requests_are_not_taken_for_all() {
+    let dir = traced(SERVER, "--slowest 100 --failed 5");
+    let result = ask(&dir, &format!("validate m.yaml --against {TRACES}"));
+    assert_near(measured(&result, "users.availability"), 0.91, 0.03);
+    assert!(measured(&result, "users.latency.p95").is_number());
+    assert!(measured(&result, "users.latency.p50").is_null());
+    assert_eq!(result["undecided"].as_array().unwrap().len(), 1);
+
+    let imported = ask(&dir, &format!("import {TRACES} --out i.yaml"));
+    let mut notes = imported["notes"].as_array().unwrap().iter();
+    assert!(notes.any(|note| note["about"] == "traces"), "{imported}");
+    let run = ask(
+        &dir,
+        "run i.yaml --set run.duration=110s --set run.warmup=10s",
+    );
+    assert_near(&run["metrics"]["users.issued"]["mean"], 100.0 * 20.0, 0.1);
+}
+
+/// Before 0.4.0, traces did not have the totals of their run.
+#[test]
+fn older_traces_are_compared_only_if_they_are_complete() {
+    for (flags, code) in [(ALL, 0), ("--slowest 100 --failed 5", 2)] {
+        let dir = traced(SERVER, flags);
+        let older = read(&dir, TRACES).replace("stormglass.run.", "other.");
+        fs::write(dir.path().join("older.json"), older).unwrap();
+        stormglass(dir.path(), "validate m.yaml --against older.json", code);
+    }
+}
