@@ -8,10 +8,10 @@ use study::trace::record::Traces;
 request! {
     /// Follows single requests: the slowest, and some that failed.
     TraceRequest with flags {
-        /// Number of slowest successful requests to show.
+        /// Number of slowest successful requests to show, at most 1,000.
         #[range(limits::TRACES)]
         slowest: u32 = 5,
-        /// Number of failed requests to show, sampled across kinds of failure and time.
+        /// Number of failed requests to show, at most 1,000; they are sampled across kinds of failure and time.
         #[range(limits::TRACES)]
         failed: u32 = 5,
         /// Only requests of this workload.

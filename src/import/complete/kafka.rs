@@ -143,6 +143,10 @@ impl Cluster {
                 let mut keys = stated_keys(&queue, system);
                 self.add_brokers(&queue, &mut keys, system);
                 add_group(&queue, &mut keys, system);
+                // What traces have shown gives way only to a setting in a file.
+                keys.retain(|key, value| {
+                    value.origin.is_declared() || !queue.keys.contains_key(key)
+                });
                 system.queues[at].keys.extend(keys);
                 let text = "is taken to be a Kafka topic with messages of 200 bytes and without keys: set its `message_size`, \
                             and `keys` in the workloads";

@@ -25,7 +25,7 @@ pub(super) fn shorten_names(spans: &mut Spans) {
                 .push((at, format!("{name}.{qualifier}")));
         }
     }
-    let mut new = vec![Name::NONE; names.len()];
+    let mut new = vec![Name::NONE; names.count()];
     for (short, variants) in variants.iter() {
         for (at, long) in variants {
             new[*at] = names.number(if variants.len() == 1 { short } else { long });
@@ -46,7 +46,7 @@ pub(super) fn shorten_names(spans: &mut Spans) {
 
 /// Leaves out the traces that no user has caused, unless there are no others. The spans are sorted.
 pub(super) fn users_only(spans: &mut Vec<Span>, names: &Names) -> LeftOut {
-    let mut serves = vec![false; names.len()];
+    let mut serves = vec![false; names.count()];
     let mut consumes = serves.clone();
     for span in spans.iter() {
         serves[span.service.index()] |= span.kind == SpanKind::Server;

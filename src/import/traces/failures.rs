@@ -43,9 +43,7 @@ impl Traces {
             self.add_layer(from, *id, &[Slot::Retry], layer, system);
         }
         for ((from, id), attempts) in self.attempts().iter() {
-            if let Some(layer) = attempts.timeout() {
-                self.add_layer(&self.naming.services[from], *id, &TIMEOUTS, layer, system);
-            }
+            self.add_unanswered(&self.naming.services[from], *id, attempts, system);
         }
         for users in &self.users {
             let Some(id) = users.endpoint(self) else {
@@ -61,9 +59,27 @@ impl Traces {
                     system,
                 );
             }
-            if let Some(layer) = users.attempts.timeout() {
-                self.add_layer(&from, id, &TIMEOUTS, layer, system);
-            }
+            self.add_unanswered(&from, id, &users.attempts, system);
+        }
+    }
+
+    /// Adds the timeout that explains the attempts without an answer, or else a doubt that the model lacks them.
+    fn add_unanswered(&self, from: &str, id: EndpointId, attempts: &Attempts, system: &mut System) {
+        /// Fewer are within the tolerance of a comparison of availabilities.
+        const MIN_SHARE: f64 = 0.01;
+        let count = attempts.unanswered.len();
+        let all = count + attempts.answered.len();
+        // The failed calls of a callee without spans are its own failures.
+        let has_spans = !self.requests.endpoints[id as usize].unrecorded;
+        if let Some(layer) = attempts.timeout() {
+            self.add_layer(from, id, &TIMEOUTS, layer, system);
+        } else if has_spans && count as f64 >= MIN_SHARE * all as f64 && count > 1 {
+            let (service, endpoint) = self.naming.of(&self.requests, id);
+            let text = format!(
+                "{count} calls from {from} failed without an error in its own spans, as during an outage: the model lacks \
+                 these failures, so add their cause to `faults`"
+            );
+            system.doubt(format!("{service}.{endpoint}"), text);
         }
     }
 

@@ -65,7 +65,7 @@ pub(super) fn without_fragments(spans: &mut Vec<Span>) {
 
 /// Whether a service has only client spans, and none with which a request could enter, by its number.
 pub(super) fn only_clients(spans: &[Span], names: &Names) -> Vec<bool> {
-    let mut calls = vec![false; names.len()];
+    let mut calls = vec![false; names.count()];
     let mut is_called = calls.clone();
     for span in spans {
         calls[span.service.index()] |= span.kind.is_outgoing();

@@ -73,6 +73,9 @@ fn queue_names(requests: &Requests, names: &Names) -> BTreeMap<Name, String> {
             }
         }
     }
+    for queue in requests.deliveries.dead_letters.keys() {
+        seen.entry(*queue).or_default()[0] = true;
+    }
     for (queue, _) in requests.consumers.iter() {
         seen.entry(*queue).or_default()[1] = true;
     }

@@ -197,9 +197,7 @@ fn messages(traces: &Traces, system: &mut System) {
                 .count();
             let all = own.len();
             if failed > 0 {
-                let text = format!(
-                    "fails {failed} of {all} messages; the traces do not show redeliveries"
-                );
+                let text = format!("fails {failed} of {all} deliveries");
                 system.note(&services[&service], text);
             }
         }

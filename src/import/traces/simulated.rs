@@ -251,11 +251,16 @@ impl Traces {
             requests, traced, ..
         }) = Runs::of(&self.users).filter(|runs| runs.traced < runs.requests)
         {
-            let text = format!(
-                "only {traced} of {requests} requests have one, and they are the slowest or have failed: the model may \
-                 be too slow, fail too often, and lack workloads. {TRACE_ALL}"
+            let how = format!(
+                "Only {traced} of {requests} have one, and they are the slowest or have failed. So the model may be too \
+                 slow, fail too often, and lack workloads. {TRACE_ALL}."
             );
-            system.doubt("traces", text);
+            system.ask("Can you import a trace of every request?", &how);
+        }
+        if self.spans.has_transactions {
+            let text = "their participants are plain calls in the model, which has no locks, log writes or compensations: \
+                        replace these calls with a `transaction` step";
+            system.doubt("transactions", text);
         }
         let transits = self.users.iter().flat_map(|users| &users.transits);
         let mut transits = Vec::from_iter(transits.copied());

@@ -60,6 +60,17 @@ impl Statistics {
                 }
             }
         }
+        // Without requests from outside, the messages from outside show the length of the recording.
+        if starts.is_empty() {
+            let consumers = requests
+                .delivered
+                .keys()
+                .flat_map(|queue| requests.consumers.get(queue));
+            let places = consumers
+                .flatten()
+                .flat_map(|id| &stats.requests_of[*id as usize]);
+            starts.extend(places.map(|place| requests.all[*place as usize].start));
+        }
         stats.seconds = recorded(starts) as f64 / 1e9;
         for (service, transits) in transits {
             stats.quickest.insert(service, quantile(transits, 0.1));

@@ -231,7 +231,7 @@ mod tests {
             span(&mut names, 2, 1, "stock", SpanKind::Server),
             span(&mut names, 3, 2, "stock", SpanKind::Client),
         ];
-        let none = vec![false; names.len()];
+        let none = vec![false; names.count()];
         let tree = Tree::new(&spans, &none);
         let parents: Vec<_> = (0..4).map(|at| tree.parent(at)).collect();
         assert_eq!(parents, [None, Some(0), Some(1), Some(2)]);
@@ -245,7 +245,7 @@ mod tests {
         let mut names = Names::default();
         let spans = [(1, 2), (2, 3), (3, 1), (4, 1)]
             .map(|(id, parent)| span(&mut names, id, parent, "a", SpanKind::Unknown));
-        let none = vec![false; names.len()];
+        let none = vec![false; names.count()];
         let tree = Tree::new(&spans, &none);
         let roots = (0..4).filter(|at| tree.parent(*at).is_none()).count();
         assert_eq!(roots, 1);

@@ -44,8 +44,9 @@ class Searches:
         """Follows single requests: the slowest, and some that failed.
 
         Args:
-            slowest: Number of slowest successful requests to show.
-            failed: Number of failed requests to show, sampled across kinds of failure and time.
+            slowest: Number of slowest successful requests to show, at most 1,000.
+            failed: Number of failed requests to show, at most 1,000; they are sampled across kinds
+                of failure and time.
             workload: Only requests of this workload.
             seed: Random seed; by default the model's.
             replication: The replication to follow, counted from 0.

@@ -54,7 +54,7 @@ impl SpanFields {
                 "there are more than {MAX_SPANS} spans: export a shorter time, or a sample"
             ));
         }
-        if spans.names.len() > MAX_NAMES {
+        if spans.names.count() > MAX_NAMES {
             return Err(format!(
                 "there are more than {MAX_NAMES} names of services, instances and operations: operation names seem to \
                  contain IDs, which belong in attributes"
@@ -85,6 +85,7 @@ impl SpanFields {
         if simulated_kind.is_some() {
             let request = SimulatedRequest::of(name, tags, &mut spans.names);
             spans.simulated.extend(request.map(|it| (trace, it)));
+            spans.has_transactions |= simulated_kind == Some("transaction");
             // These spans are named `SERVICE.ENDPOINT`.
             name = name.rsplit('.').next().unwrap_or(name);
         }

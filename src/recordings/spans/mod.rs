@@ -83,7 +83,7 @@ impl Names {
         Name(number)
     }
 
-    pub fn len(&self) -> usize {
+    pub fn count(&self) -> usize {
         self.texts.len()
     }
 
@@ -229,6 +229,8 @@ pub struct Spans {
     pub aliases: BTreeSet<(Name, Name)>,
     /// The machines that are nodes of Kubernetes.
     pub nodes: BTreeSet<Name>,
+    /// Whether simulated traces have the span of a transaction.
+    pub has_transactions: bool,
     /// By trace: the requests that `stormglass trace` has written.
     pub simulated: BTreeMap<u64, SimulatedRequest>,
 }

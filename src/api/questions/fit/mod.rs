@@ -214,15 +214,18 @@ fn figures(
             }
         }
     }
-    let (mut steps, mut gap) = (Steps::default(), None);
+    let (mut steps, mut gaps) = (Steps::default(), Vec::new());
     if !traces.is_empty() {
         let traced;
         (traced, steps) = measurements(model, project, &traces)?;
         for one in traced {
-            // The slowest requests of a run are not the slowest of its halves.
+            // The slowest requests of a run are not the slowest of its halves. They come in bursts, so they only
+            // count if they reach down to the median.
             if one.left_out() > 0 {
-                fitted.extend(quantiles(&one, &one.latency_ms));
-                gap = gap.or(one.gap());
+                if one.left_out() < one.latency_ms.len() {
+                    fitted.extend(quantiles(&one, &one.latency_ms));
+                }
+                gaps.extend(one.gap());
                 continue;
             }
             let (first, second) = one.latency_ms.split_at(one.latency_ms.len() / 2);
@@ -232,7 +235,7 @@ fn figures(
     }
     if fitted.is_empty() && !steps.all.iter().any(Step::has_figures) {
         let why = "there are too few requests to estimate their latency: 20 of a kind are needed";
-        return Err(Error::input(gap.as_deref().unwrap_or(why)));
+        return Err(Error::input(gaps.first().map_or(why, String::as_str)));
     }
     for (targets, group) in [(&mut fitted, "fitted"), (&mut held_back, "held back")] {
         for target in targets.iter_mut() {

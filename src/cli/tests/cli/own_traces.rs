@@ -74,7 +74,7 @@ fn each_workload_is_compared_with_what_its_users_saw() {
 #[test]
 fn an_import_has_the_services_queues_and_workloads_of_the_model() {
     let dir = traced(SHOP, ALL);
-    ask(&dir, &format!("import {TRACES} --out i.yaml --time 20s"));
+    ask(&dir, &format!("import {TRACES} --out i.yaml"));
     let run = ask(&dir, "run i.yaml --set run.duration=200s");
     assert_eq!(keys(&run["services"]), ["mailer", "stock", "web"]);
     assert_eq!(keys(&run["workloads"]), ["guests", "stock"]);
@@ -125,8 +125,12 @@ fn the_slowest_requests_are_not_taken_for_all() {
     assert_eq!(result["undecided"].as_array().unwrap().len(), 1);
 
     let imported = ask(&dir, &format!("import {TRACES} --out i.yaml"));
-    let mut notes = imported["notes"].as_array().unwrap().iter();
-    assert!(notes.any(|note| note["about"] == "traces"), "{imported}");
+    assert!(
+        imported["questions"][0].to_string().contains(" 105 of "),
+        "{imported}"
+    );
+    let fit = format!("fit m.yaml --to {TRACES} --unknown services.db.workers=1..16");
+    stormglass(dir.path(), &*fit, 2);
     let run = ask(
         &dir,
         "run i.yaml --set run.duration=110s --set run.warmup=10s",
@@ -143,4 +147,35 @@ fn older_traces_are_compared_only_if_they_are_complete() {
         fs::write(dir.path().join("older.json"), older).unwrap();
         stormglass(dir.path(), "validate m.yaml --against older.json", code);
     }
+}
+
+#[test]
+fn an_outage_that_the_model_lacks_is_a_doubt() {
+    let outage = "faults: [{at: 9s, for: 9s, crash: {service: db}}]";
+    let dir = traced(&format!("{SERVER}{outage}"), ALL);
+    ask(&dir, &format!("import {TRACES} --out i.yaml"));
+    let model = read(&dir, "i.yaml");
+    let (_, doubts) = model.split_once("\ndoubts:").unwrap();
+    assert!(doubts.contains("db.query: "), "{doubts}");
+}
+
+#[test]
+fn a_dead_letter_queue_gets_only_the_messages_that_failed() {
+    let model = "\
+run: {duration: 42s, warmup: 2s}
+services:
+  web: {endpoints: {page: [{publish: mails}]}}
+  mailer: {workers: 4, endpoints: {send: [{compute: 1ms}, {fail: 50%}]}}
+  audit: {endpoints: {log: [{compute: 1ms}]}}
+queues:
+  mails: {consumer: mailer.send, max_deliveries: 2, dead_letter: dead}
+  dead: {consumer: audit.log}
+workloads: {users: {target: web.page, arrivals: {poisson: {rate: 20/s}}}}
+";
+    let dir = traced(model, ALL);
+    ask(&dir, &format!("import {TRACES} --out i.yaml"));
+    let run = ask(&dir, "run i.yaml");
+    let mean = |metric: &str| run["metrics"][metric]["mean"].as_f64().unwrap();
+    let share = mean("services.audit.arrivals") / mean("queues.mails.published");
+    assert_near(&share.into(), 0.5 * 0.5, 0.15);
 }

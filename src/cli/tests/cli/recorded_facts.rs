@@ -111,9 +111,18 @@ fn a_failing_consumer_gets_a_message_as_often_as_in_the_traces() {
 }
 
 #[test]
+fn messages_alone_give_the_rate() {
+    let topic = || json!({"kafka.topic": "mails"});
+    let spans = (1..=100).map(|trace| span(trace, 1, 0, ("mailer", "CONSUMER"), topic()));
+    let dir = folder(&[("traces.json", &Value::from_iter(spans).to_string())]);
+    ask(&dir, "import traces.json --out m.yaml");
+    let run = ask(&dir, "run m.yaml --set run.duration=30m");
+    assert_near(&run["metrics"]["mails.throughput"]["mean"], 1.0, 0.1);
+}
+
+#[test]
 fn a_request_whose_caller_had_given_up_fails_once() {
-    let status =
-        |trace: u64| json!({"http.status_code": if trace % 5 == 0 { "499" } else { "200" }});
+    let status = |trace: u64| json!({"http.status_code": if trace.is_multiple_of(5) { "499" } else { "200" }});
     let at_entry = (1..=50).map(|trace| span(trace, 1, 0, ("web", "SERVER"), status(trace)));
     let dir = folder(&[("traces.json", &Value::from_iter(at_entry).to_string())]);
     let imported = ask(&dir, "import traces.json --rate 50/s --out m.yaml");

@@ -2,7 +2,7 @@
 
 use super::upstream::Upstream;
 use super::{Block, Processes, SECONDS, by_default, limits};
-use crate::config::files::{Files, authority, is_socket};
+use crate::config::files::{Files, authority, is_loopback, is_socket};
 use crate::config::parts::Backend;
 use crate::config::proxies::directives::{Directive, Scope, unread};
 use crate::notation::{FlowMap, duration, names, outcome_list};
@@ -48,7 +48,13 @@ impl<'a> Pass<'a> {
         let upstream = match block {
             Some(block) => Upstream::read(proxy, block, self.is_stream, processes, files, system),
             None => {
-                let (name, place) = (&service(&address, host, files), self.directive.node);
+                // In a container of its own, the port says nothing about which service it is.
+                let name = &if is_loopback(host) && files.beside(proxy).is_some() {
+                    host.to_owned()
+                } else {
+                    service(&address, host, files)
+                };
+                let place = self.directive.node;
                 let backend = Backend {
                     proxy,
                     name,

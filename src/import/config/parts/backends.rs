@@ -7,6 +7,7 @@ use crate::config::document::Node;
 use crate::config::files::addresses::is_local;
 use crate::config::files::{Files, is_loopback, is_socket};
 use crate::notation::names;
+use crate::system::machines::Placement;
 use crate::system::roles::Role;
 use crate::system::{Origin, System};
 use std::collections::BTreeSet;
@@ -89,12 +90,25 @@ impl Backend<'_> {
         } else if others.len() == 1 {
             return others.first().map(|only| (*only).to_owned());
         }
-        // The name of the group may be that of another container, and so may what its port suggests.
+        // The name of the group may be that of another container.
         let mut service = names::service(self.name);
-        if files.described.contains_key(&service)
-            || service.starts_with(|c: char| c.is_ascii_digit())
-        {
+        if files.described.contains_key(&service) || is_loopback(self.name) {
             service = names::service(&format!("{}-app", self.proxy));
+        }
+        // Each container of the proxy has these processes, on the same machine.
+        let container = system.service(self.proxy).clone();
+        let process = system.service(&service);
+        if !process.is_traced() {
+            process.instances = container.instances.map(|mut count| {
+                count.value = count.value.saturating_mul(self.addresses.len() as u32);
+                count
+            });
+            // The requests for CPU and memory are those of the whole container, which has them already.
+            process.placement = Placement {
+                cpu: None,
+                memory: None,
+                ..container.placement
+            };
         }
         let (addresses, proxy) = (self.addresses.join(", "), self.proxy);
         let text = format!(

@@ -59,3 +59,11 @@ fn it_reaches_those_with_which_it_shares_a_network() {
         }
     }
 }
+
+#[test]
+fn each_container_of_a_proxy_has_the_process_behind_it() {
+    for proxy in &PROXIES[1..] {
+        let model = model(*proxy, ", deploy: {replicas: 3}");
+        has(&model, &["back-app:\n    instances: 3"]);
+    }
+}

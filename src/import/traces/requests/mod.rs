@@ -178,6 +178,7 @@ impl Requests {
             joined,
             left_out,
             has_abandoned,
+            deliveries: Deliveries::new(&all),
             ..Self::default()
         };
         requests.irregular.invented = spans.invented;
@@ -358,7 +359,8 @@ impl Requests {
         let parent = tree.parent(at).map(|parent| tree.span(parent));
         let endpoint = self.recorded(span.service, span.operation);
         self.add_effect(endpoint, span);
-        let queue = taken_from(span, parent, names);
+        let is_dead_letter = self.deliveries.dead_letters.contains_key(&span.queue);
+        let queue = taken_from(span, parent.filter(|_| !is_dead_letter), names);
         if let Some(queue) = queue {
             let consumers = self.consumers.entry(queue).or_default();
             if !consumers.contains(&endpoint) {

@@ -1,6 +1,6 @@
 //! The spans of what an instance does for a chosen request, from its arrival to its answer.
 
-use super::{Task, Tracer, put};
+use super::{DEAD_LETTER, Task, Tracer, put};
 use crate::trials::trace::record::SpanKind;
 use crate::trials::trace::tree::Actor;
 use clock::Instant;
@@ -79,11 +79,18 @@ impl Tracer<'_> {
         let span = tree.get(home);
         match cause {
             JobTrigger::Message {
-                message, delivery, ..
+                queue,
+                message,
+                delivery,
+                ..
             } => {
                 span.message = Some(message);
                 span.delivery = Some(delivery);
                 span.link = Some(parent);
+                if tree.get(parent).message != Some(message) {
+                    let queue = &self.model.queues[queue as usize].name;
+                    tree.note(now, Some(home), &format!("{DEAD_LETTER}{queue}"));
+                }
             }
             JobTrigger::Transaction { undoes: true, .. } => {
                 tree.note(now, Some(home), "compensates");
