@@ -275,4 +275,4 @@ impl Traces {
 const UNKNOWN_GAPS: &str =
     "the traces lack some requests of their run, and do not say how many of those failed";
 const TRACE_ALL: &str =
-    "Run `trace --slowest 1000 --failed 1000` with a `run.duration` that has fewer requests";
+    "Run `trace --slowest 1000 --failed 1000`, and shorten `run.duration` if that is not enough";

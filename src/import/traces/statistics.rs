@@ -70,6 +70,7 @@ impl Statistics {
                 .flatten()
                 .flat_map(|id| &stats.requests_of[*id as usize]);
             starts.extend(places.map(|place| requests.all[*place as usize].start));
+            stats.roots = starts.len();
         }
         stats.seconds = recorded(starts) as f64 / 1e9;
         for (service, transits) in transits {

@@ -137,8 +137,13 @@ fn the_settings_of_tests_are_left_out() {
     let compose =
         "services: {shop: {build: shop, ports: ['80:80']}, login: {image: example/login}}";
     let calls = "spring.application.name=shop\nlogin.url=http://login:8080\n";
-    for (source_set, is_read) in [("it", false), ("integrationTest", false), ("main", true)] {
-        let file = format!("shop/src/{source_set}/resources/application.properties");
+    for (file, is_read) in [
+        ("it/resources/application", false),
+        ("integrationTest/resources/application", false),
+        ("main/resources/application-e2e", false),
+        ("main/resources/application", true),
+    ] {
+        let file = format!("shop/src/{file}.properties");
         let main = ("shop/src/main/java/App.java", "");
         let dir = folder(&[("compose.yaml", compose), main, (&file, calls)]);
         let imported = ask(&dir, "import . --out m.yaml");

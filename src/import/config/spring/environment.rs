@@ -6,12 +6,14 @@ use crate::config::document::{Node, Value};
 use crate::config::files::application::{self, name};
 use crate::config::files::{Caller, Files, file_name};
 use crate::config::servers::Overrides;
+use crate::notation::Words;
 use crate::notation::units::{flag, letters};
 use crate::system::System;
 use std::collections::BTreeMap;
 
-/// Profiles that are assumed to be off where no file says which are on.
-const OF_DEVELOPERS: [&str; 5] = ["dev", "development", "local", "test", "integration"];
+/// A profile with one of these words in its name is assumed to be off, where no file says which are on.
+const OF_DEVELOPERS: Words =
+    Words("dev development local test tests testing integration it e2e ci");
 /// How often placeholders may refer to further ones in one value.
 const MAX_PLACEHOLDERS: u32 = 64;
 
@@ -135,8 +137,10 @@ impl Files {
         }
         active.extend(setting("spring.profiles.include"));
         let is_on = |profile: &str| {
-            active.iter().any(|known| known == profile)
-                || !is_known && !OF_DEVELOPERS.contains(&profile)
+            let is_of_developers = profile
+                .split(['-', '_'])
+                .any(|word| OF_DEVELOPERS.has(word));
+            active.iter().any(|known| known == profile) || !is_known && !is_of_developers
         };
         // The profile that is named last counts most.
         documents.sort_by_key(|document| {

@@ -321,7 +321,8 @@ impl Requests {
             }
             let orphan = tree.parent(at).is_none() && !tree.is_first(at);
             self.irregular.later += u64::from(span.parent != 0 && tree.is_first(at));
-            self.irregular.orphans += u64::from(orphan);
+            // The producer of a message may be in another trace.
+            self.irregular.orphans += u64::from(orphan && span.kind != SpanKind::Consumer);
             if span.role == Role::Receive {
                 continue;
             } else if orphan && !span.kind.is_incoming() {
