@@ -369,6 +369,7 @@ pub(super) fn services(model: &Model) -> Vec<ServiceState> {
             || balancer_options(model, number).is_envoy() && service.outlier_ejection.is_some()
             || model.is_drained(number)
             || service.autoscale.is_some()
+            || model.service_options(number).recycle.is_some()
             || model::internal::disruptions_of(model, number)
                 .next()
                 .is_some()

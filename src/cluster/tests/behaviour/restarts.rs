@@ -76,6 +76,18 @@ fn a_recycled_instance_answers_its_last_request_and_has_no_back_off() {
     );
 }
 
+/// The instance is out of the rotation until it has started again, so nothing is sent to its lost machine.
+#[test]
+fn a_recycled_instance_gets_no_request_while_it_starts() {
+    let log = run("
+services: {s: {recycle: {after: 1}, startup: 100ms, endpoints: {e: []}}}
+workloads: {w: {target: s.e, AT(0 20)}}
+faults: [{at: 10ms, crash: {instance: s-1, mode: blackhole}}]
+");
+    let outcomes = Vec::from_iter(log.calls("w->s.e").into_iter().map(|it| it.2));
+    assert_eq!(outcomes, [Success, Unavailable]);
+}
+
 #[test]
 fn a_shared_cache_outlives_instances_and_versions_until_it_is_flushed() {
     let log = run("
