@@ -5,6 +5,7 @@
 //! file that goes into the binary is there, and the binary needs nothing beside itself.
 
 use std::fs;
+use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -14,7 +15,13 @@ fn root() -> PathBuf {
 
 /// Runs a program that has to succeed.
 fn done(command: &mut Command) -> String {
-    let output = command.output().unwrap();
+    let output = loop {
+        match command.output() {
+            // A process that another test starts has a fresh copy open for writing, until it runs its own program.
+            Err(error) if error.kind() == ErrorKind::ExecutableFileBusy => std::thread::yield_now(),
+            output => break output.unwrap(),
+        }
+    };
     let errors = String::from_utf8_lossy(&output.stderr);
     assert!(output.status.success(), "{command:?}\n{errors}");
     String::from_utf8(output.stdout).unwrap()
