@@ -21,9 +21,9 @@ const KNOWN_MISSES: [&str; 5] = [
 const ORDERED_PAIRS: usize = 110;
 
 /// As in all comparisons with real software.
-const TOLERANCE: f64 = 0.1;
+const RELATIVE_TOLERANCE: f64 = 0.1;
 
-/// Nobody would change libraries for a smaller difference in the share of requests that fail.
+/// Two libraries differ only if their shares of failed requests are at least one percentage point apart.
 const MIN_FAILED_DIFFERENCE: f64 = 0.01;
 
 /// One metric of a case, as simulated and in each repeat of the measurement.
@@ -44,7 +44,7 @@ impl Metric {
 
     /// Whether the simulation is within 10 % of the mean of the repeats, or within their spread.
     fn agrees(&self) -> bool {
-        (self.simulated - self.mean()).abs() <= TOLERANCE * self.mean()
+        (self.simulated - self.mean()).abs() <= RELATIVE_TOLERANCE * self.mean()
             || self.repeats.iter().any(|it| *it <= self.simulated)
                 && self.repeats.iter().any(|it| *it >= self.simulated)
     }
@@ -85,7 +85,7 @@ impl<'a> Case<'a> {
         let difference = other.failed.mean() - self.failed.mean();
         let mut repeats = self.failed.repeats.iter();
         (self.scenario, self.world) == (other.scenario, other.world)
-            && difference > TOLERANCE * other.failed.mean()
+            && difference > RELATIVE_TOLERANCE * other.failed.mean()
             && difference >= MIN_FAILED_DIFFERENCE
             && repeats.all(|own| other.failed.repeats.iter().all(|it| own < it))
     }
