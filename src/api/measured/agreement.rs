@@ -1,6 +1,6 @@
 //! How well a model agrees with traces: the latencies and failures of each kind of request.
 
-use super::{QUANTILES, Quantile, TOLERANCE, Traced};
+use super::{QUANTILES, Quantile, TAIL_PROBABILITY, TOLERANCE, Traced};
 use crate::{Render, Style};
 use model::Model;
 use report::internal::REPEATED_INPUT;
@@ -106,20 +106,38 @@ impl Agreement {
             model.run.duration = model.run.duration.saturating_mul(longer);
             record = study::run(&model, &Options::default(), progress)?;
         }
+        let mut agreement = Self::beside(traced, &record, TAIL_PROBABILITY);
+        // Of many metrics, some are outside their own intervals by chance. Bonferroni's intervals hold all at once.
+        let count = agreement.figures.len();
+        if agreement.disagreeing() > 0
+            && Self::beside(traced, &record, TAIL_PROBABILITY / count as f64).disagreeing() == 0
+        {
+            for figure in agreement.figures.extract_if(.., |it| !it.agrees()) {
+                let (what, percent) = (&figure.known.what, 100.0 * figure.error().unwrap_or(0.0));
+                agreement.undecided.push(format!(
+                    "{what}: the model is off by {percent:+.1} %, which among {count} metrics may be chance; trace more requests"
+                ));
+            }
+        }
+        Ok(agreement)
+    }
+
+    /// Compares a run with intervals whose ends are each wrong with the probability `tail`.
+    fn beside(traced: &[Traced], record: &RunRecord, tail: f64) -> Self {
         let mut agreement = Self::default();
         for one in traced {
-            let quantiles = one.quantiles(&one.latency_ms, 1);
+            let quantiles = one.quantiles(&one.latency_ms, 1, tail);
             if quantiles.len() < QUANTILES.len() {
                 agreement.undecided.extend(one.gap());
             }
             for quantile in quantiles {
-                agreement.add_latency(quantile, one.service.as_deref(), &record);
+                agreement.add_latency(quantile, one.service.as_deref(), record);
             }
-            if let Some(figure) = availability(one, &record) {
+            if let Some(figure) = availability(one, record, tail) {
                 agreement.add_availability(figure);
             }
         }
-        Ok(agreement)
+        agreement
     }
 
     /// Adds an availability, unless it is far off and only agrees because the traces have few requests.
@@ -178,14 +196,14 @@ impl Agreement {
     }
 }
 
-/// The share of requests that succeeded, beside the simulated one. They agree within a point, or within the 95 %
+/// The share of requests that succeeded, beside the simulated one. They agree within a point, or within the
 /// interval of so many requests (Clopper and Pearson's).
-fn availability(traced: &Traced, record: &RunRecord) -> Option<CheckedFigure> {
+fn availability(traced: &Traced, record: &RunRecord, tail: f64) -> Option<CheckedFigure> {
     let count = traced.requests as f64;
     let expected = 1.0 - traced.failed as f64 / count;
     let metric = format!("{}.availability", traced.workload);
     let simulated = record.metrics.get(&metric)?.mean?;
-    let Interval { low, high } = share_interval(expected, count, 0.025);
+    let Interval { low, high } = share_interval(expected, count, tail);
     let end = if simulated > expected { high } else { low };
     let known = KnownAnswer {
         group: "trace".into(),

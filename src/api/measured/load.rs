@@ -1,7 +1,7 @@
 //! A step of steady load as runs of a model, with the figures that they should give.
 
 use super::steps::{Step, typical};
-use super::{TOLERANCE, first_at_work, quantile};
+use super::{TAIL_PROBABILITY, TOLERANCE, first_at_work, quantile};
 use clock::{Duration, Instant};
 use import::{Pace, StepRequests};
 use model::{Distribution, Model, RateProfile, RateSegment, Source};
@@ -198,7 +198,7 @@ fn of_times(times: &[f64], share: f64) -> Option<(f64, f64)> {
     let of = |times: &[f64]| {
         let mut sorted = times.to_vec();
         sorted.sort_by(f64::total_cmp);
-        quantile(0, &sorted, share)
+        quantile(0, &sorted, share, TAIL_PROBABILITY)
     };
     let (ms, low, high) = of(times)?;
     let fifths = times.chunks_exact((times.len() / 5).max(1)).filter_map(of);

@@ -13,6 +13,7 @@ pub(crate) use steps::{Step, Steps};
 use crate::questions::import::read;
 use crate::{Error, Project};
 use model::{Model, Workload};
+use stats::student_t_quantile;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use study::validation::KnownAnswer;
@@ -21,7 +22,7 @@ use study::validation::KnownAnswer;
 pub(crate) const TOLERANCE: f64 = 0.1;
 const QUANTILES: [(&str, f64); 3] = [("p50", 0.5), ("p95", 0.95), ("p99", 0.99)];
 /// How often the end of a 95 % interval is beyond the true value.
-const BEYOND: f64 = 0.025;
+pub(crate) const TAIL_PROBABILITY: f64 = 0.025;
 
 /// The latencies of the requests that the workloads of a model stand for, as traces show them.
 pub(crate) struct Traced {
@@ -159,9 +160,9 @@ impl Traced {
     }
 
     /// The median, p95 and p99 of some of its latencies, by the closest rank, as in the results of runs, with the
-    /// interval that so many requests allow. Those that fewer than `beyond` requests exceed are left out, and so
-    /// are those whose interval reaches requests without a trace.
-    pub(crate) fn quantiles(&self, latency_ms: &[f64], beyond: usize) -> Vec<Quantile> {
+    /// interval that so many requests allow; each of its ends is wrong with the probability `tail`. Those that fewer than
+    /// `beyond` requests exceed are left out, and so are those whose interval reaches requests without a trace.
+    pub(crate) fn quantiles(&self, latency_ms: &[f64], beyond: usize, tail: f64) -> Vec<Quantile> {
         let mut sorted = latency_ms.to_vec();
         sorted.sort_by(f64::total_cmp);
         let count = (self.left_out() + sorted.len()) as f64;
@@ -169,7 +170,7 @@ impl Traced {
         let enough = |share: f64| count * (1.0 - share) + 1e-9 >= beyond as f64;
         let quantiles = QUANTILES.into_iter().filter(|(_, share)| enough(*share));
         let known = quantiles.filter_map(|(name, share)| {
-            let (expected, low, high) = quantile(self.left_out(), &sorted, share)?;
+            let (expected, low, high) = quantile(self.left_out(), &sorted, share, tail)?;
             let known = KnownAnswer {
                 group: "trace".into(),
                 what: format!("{} {name}", self.workload),
@@ -187,26 +188,31 @@ impl Traced {
 
 /// A quantile and the ends of its interval, of some `unknown` values and the larger `sorted` ones. `None` if it or the
 /// lower end is among the former.
-fn quantile(unknown: usize, sorted: &[f64], share: f64) -> Option<(f64, f64, Option<f64>)> {
+fn quantile(
+    unknown: usize,
+    sorted: &[f64],
+    share: f64,
+    tail: f64,
+) -> Option<(f64, f64, Option<f64>)> {
     let count = unknown + sorted.len();
     let at = |rank: usize| {
         sorted
             .get(rank.min(count).checked_sub(unknown + 1)?)
             .copied()
     };
-    let (low, high) = ranks(count, share);
+    let (low, high) = ranks(count, share, tail);
     let value = at((share * count as f64).ceil() as usize)?;
     Some((value, low.map_or(Some(0.0), at)?, high.and_then(at)))
 }
 
-/// The ranks of the values between which a quantile of the distribution is with a probability of 95 %, from the
-/// binomial distribution of the number of values above it. `None` where no value bounds it.
-fn ranks(count: usize, share: f64) -> (Option<usize>, Option<usize>) {
+/// The ranks of the values between which a quantile of the distribution is, but for the probability `tail` on each side,
+/// from the binomial distribution of the number of values above it. `None` where no value bounds it.
+fn ranks(count: usize, share: f64, tail: f64) -> (Option<usize>, Option<usize>) {
     let above = 1.0 - share;
     let mean = count as f64 * above;
     // Where the normal distribution is as good.
     if mean > 100.0 {
-        let half = 1.96 * (mean * share).sqrt();
+        let half = student_t_quantile(1.0 - tail, count as f64) * (mean * share).sqrt();
         let rank = |above: f64| (count as f64 - above).ceil().clamp(1.0, count as f64) as usize;
         return (Some(rank(mean + half)), Some(rank(mean - half)));
     }
@@ -215,12 +221,12 @@ fn ranks(count: usize, share: f64) -> (Option<usize>, Option<usize>) {
     let (mut low, mut high) = (None, None);
     for number in 0..=count {
         // At least so many values are above the quantile.
-        if 1.0 - up_to <= BEYOND {
+        if 1.0 - up_to <= tail {
             low = Some(count + 1 - number);
             break;
         }
         up_to += probability;
-        if up_to <= BEYOND {
+        if up_to <= tail {
             high = Some(count - number);
         }
         probability *= (count - number) as f64 / (number + 1) as f64 * above / share;
@@ -234,6 +240,7 @@ mod tests {
 
     #[test]
     fn few_requests_do_not_bound_a_high_quantile() {
+        let ranks = |count, share| ranks(count, share, 0.025);
         // The intervals of the median are those of the sign test.
         assert_eq!(ranks(10, 0.5), (Some(2), Some(9)));
         assert_eq!(ranks(20, 0.5), (Some(6), Some(15)));

@@ -2,7 +2,7 @@
 
 mod table;
 
-use crate::measured::{Quantile, REQUESTS, Step, Steps, Traced, measurements};
+use crate::measured::{Quantile, REQUESTS, Step, Steps, TAIL_PROBABILITY, Traced, measurements};
 use crate::project::Input;
 use crate::request::request;
 use crate::values::values;
@@ -250,5 +250,10 @@ fn quantiles(traced: &Traced, latency_ms: &[f64]) -> Vec<Target> {
         known: quantile.known,
         during: None,
     };
-    Vec::from_iter(traced.quantiles(latency_ms, 5).into_iter().map(target))
+    Vec::from_iter(
+        traced
+            .quantiles(latency_ms, 5, TAIL_PROBABILITY)
+            .into_iter()
+            .map(target),
+    )
 }

@@ -38,8 +38,8 @@ mod manual;
 mod markdown;
 mod metrics;
 mod nodes;
-#[cfg(unix)]
 mod own_traces;
+#[cfg(unix)]
 mod packages;
 mod places;
 mod plan;

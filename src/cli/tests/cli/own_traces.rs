@@ -1,6 +1,6 @@
 //! What `trace` writes, `validate`, `fit` and `import` read as the system that made it.
 
-use crate::support::{assert_near, folder, read, stormglass};
+use crate::support::{assert_near, command, folder, json_of, read, stormglass};
 use serde_json::Value;
 use std::fs;
 use tempfile::TempDir;
@@ -42,11 +42,6 @@ fn traced(model: &str, flags: &str) -> TempDir {
     dir
 }
 
-fn ask(dir: &TempDir, line: &str) -> Value {
-    let (json, _) = stormglass(dir.path(), &*format!("{line} --format json"), 0);
-    serde_json::from_str(&json).unwrap()
-}
-
 /// The measured value of a metric in the result of `validate`.
 fn measured<'a>(result: &'a Value, metric: &str) -> &'a Value {
     let mut figures = result["figures"].as_array().unwrap().iter();
@@ -61,7 +56,7 @@ fn keys(map: &Value) -> Vec<&str> {
 #[test]
 fn each_workload_is_compared_with_what_its_users_saw() {
     let dir = traced(SHOP, ALL);
-    let result = ask(&dir, &format!("validate m.yaml --against {TRACES}"));
+    let result = json_of(&dir, &format!("validate m.yaml --against {TRACES}"));
     assert!(measured(&result, "guests.latency.p50").is_number());
     // One attempt fails in 20 % of the cases, and two in 4 %.
     assert_near(measured(&result, "guests.availability"), 0.8, 0.06);
@@ -74,8 +69,8 @@ fn each_workload_is_compared_with_what_its_users_saw() {
 #[test]
 fn an_import_has_the_services_queues_and_workloads_of_the_model() {
     let dir = traced(SHOP, ALL);
-    ask(&dir, &format!("import {TRACES} --out i.yaml"));
-    let run = ask(&dir, "run i.yaml --set run.duration=200s");
+    json_of(&dir, &format!("import {TRACES} --out i.yaml"));
+    let run = json_of(&dir, "run i.yaml --set run.duration=200s");
     assert_eq!(keys(&run["services"]), ["mailer", "stock", "web"]);
     assert_eq!(keys(&run["workloads"]), ["guests", "stock"]);
     assert_eq!(keys(&run["queues"]), ["mails"]);
@@ -86,13 +81,13 @@ fn an_import_has_the_services_queues_and_workloads_of_the_model() {
 #[test]
 fn an_import_has_the_rate_the_retries_and_the_latency_of_the_users() {
     let dir = traced(SERVER, ALL);
-    let imported = ask(&dir, &format!("import {TRACES} --out i.yaml"));
+    let imported = json_of(&dir, &format!("import {TRACES} --out i.yaml"));
     let figures = imported["check"]["agreement"]["figures"]
         .as_array()
         .unwrap();
     assert_eq!(figures.len(), 4);
     assert!(figures.iter().all(|it| it["agrees"] == true), "{imported}");
-    let run = ask(&dir, "run i.yaml --set run.duration=400s");
+    let run = json_of(&dir, "run i.yaml --set run.duration=400s");
     let mean = |metric: &str| &run["metrics"][metric]["mean"];
     assert_near(mean("users.availability"), 1.0 - 0.3 * 0.3, 0.03);
     assert_near(mean("users.goodput"), 20.0 * 0.91, 0.1);
@@ -109,7 +104,7 @@ fn fit_finds_a_value_of_the_model() {
         SERVER.replace("{compute: 5ms}", guess),
     )
     .unwrap();
-    let result = ask(&dir, &format!("fit g.yaml --to {TRACES}"));
+    let result = json_of(&dir, &format!("fit g.yaml --to {TRACES}"));
     let best = result["found"][0]["best"].as_str().unwrap();
     let ms: f64 = best.trim_end_matches("ms").parse().unwrap();
     assert!((2.0..8.0).contains(&ms), "{result}");
@@ -118,20 +113,20 @@ fn fit_finds_a_value_of_the_model() {
 #[test]
 fn the_slowest_requests_are_not_taken_for_all() {
     let dir = traced(SERVER, "--slowest 100 --failed 5");
-    let result = ask(&dir, &format!("validate m.yaml --against {TRACES}"));
+    let result = json_of(&dir, &format!("validate m.yaml --against {TRACES}"));
     assert_near(measured(&result, "users.availability"), 0.91, 0.03);
     assert!(measured(&result, "users.latency.p95").is_number());
     assert!(measured(&result, "users.latency.p50").is_null());
     assert_eq!(result["undecided"].as_array().unwrap().len(), 1);
 
-    let imported = ask(&dir, &format!("import {TRACES} --out i.yaml"));
+    let imported = json_of(&dir, &format!("import {TRACES} --out i.yaml"));
     assert!(
         imported["questions"][0].to_string().contains(" 105 of "),
         "{imported}"
     );
     let fit = format!("fit m.yaml --to {TRACES} --unknown services.db.workers=1..16");
     stormglass(dir.path(), &*fit, 2);
-    let run = ask(
+    let run = json_of(
         &dir,
         "run i.yaml --set run.duration=110s --set run.warmup=10s",
     );
@@ -153,7 +148,7 @@ fn older_traces_are_compared_only_if_they_are_complete() {
 fn an_outage_that_the_model_lacks_is_a_doubt() {
     let outage = "faults: [{at: 9s, for: 9s, crash: {service: db}}]";
     let dir = traced(&format!("{SERVER}{outage}"), ALL);
-    ask(&dir, &format!("import {TRACES} --out i.yaml"));
+    json_of(&dir, &format!("import {TRACES} --out i.yaml"));
     let model = read(&dir, "i.yaml");
     let (_, doubts) = model.split_once("\ndoubts:").unwrap();
     assert!(doubts.contains("db.query: "), "{doubts}");
@@ -173,9 +168,34 @@ queues:
 workloads: {users: {target: web.page, arrivals: {poisson: {rate: 20/s}}}}
 ";
     let dir = traced(model, ALL);
-    ask(&dir, &format!("import {TRACES} --out i.yaml"));
-    let run = ask(&dir, "run i.yaml");
+    json_of(&dir, &format!("import {TRACES} --out i.yaml"));
+    let run = json_of(&dir, "run i.yaml");
     let mean = |metric: &str| run["metrics"][metric]["mean"].as_f64().unwrap();
     let share = mean("services.audit.arrivals") / mean("queues.mails.published");
     assert_near(&share.into(), 0.5 * 0.5, 0.15);
+}
+
+/// Ten workloads have forty metrics, of which one or two are outside their own 95 % intervals by chance.
+#[test]
+fn chance_among_many_metrics_does_not_reject_the_true_model() {
+    let mut model = "\
+run: {duration: 42s, warmup: 2s}
+services: {api: {workers: 64, endpoints: {get: [{compute: {exponential: {mean: 20ms}}}, {fail: 10%}]}}}
+workloads:
+"
+    .to_owned();
+    for number in 0..10 {
+        model +=
+            &format!("  w{number}: {{target: api.get, arrivals: {{poisson: {{rate: 2/s}}}}}}\n");
+    }
+    let is_rejected = |dir: &TempDir, flags: &str| {
+        let line = format!("validate m.yaml --against {TRACES} {flags}");
+        let output = command(dir.path(), line.trim()).output().unwrap();
+        output.status.code() == Some(1)
+    };
+    let dirs = Vec::from_iter((2..10).map(|seed| traced(&model, &format!("{ALL} --seed {seed}"))));
+    // At 5 % each, three or more of eight have a probability below 1 %.
+    assert!(dirs.iter().filter(|dir| is_rejected(dir, "")).count() <= 2);
+    let slower = "--set services.api.endpoints.get.0.compute.exponential.mean=32ms";
+    assert!(is_rejected(&dirs[0], slower));
 }

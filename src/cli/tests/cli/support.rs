@@ -175,3 +175,9 @@ pub(crate) fn table(dir: &TempDir, file: &str) -> Vec<BTreeMap<String, String>> 
         .map(|cells| header.clone().zip(cells).collect())
         .collect()
 }
+
+/// The JSON of a command that succeeds.
+pub(crate) fn json_of(dir: &TempDir, line: &str) -> Value {
+    let (json, _) = stormglass(dir.path(), &*format!("{line} --format json"), 0);
+    serde_json::from_str(&json).unwrap()
+}
