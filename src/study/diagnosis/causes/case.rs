@@ -38,6 +38,13 @@ impl<'a> Case<'a> {
         self.most(|witness| Some(&*witness.chain.get(witness.root)?.due_to.as_ref()?.label))
     }
 
+    /// The same where it begins with the name of a service, as `api leaks memory` does. Quotes keep that name from
+    /// getting a capital at the start of a sentence.
+    pub(super) fn due_to_as_clause(&self) -> Option<String> {
+        let (service, rest) = self.due_to()?.split_once(' ')?;
+        Some(format!("`{service}` {rest}"))
+    }
+
     /// The call for which those wait that hold the resource.
     pub(super) fn awaited(&self) -> Option<&'a str> {
         self.most(awaited)

@@ -81,7 +81,7 @@ pub(super) const RULES: &[Rule] = &[
     .besides(&[Case::missing_timeout])
     .rows(rows::INSTANCES),
     Rule::new(M::Leak, K::Limit, "{at} leaks memory or connections")
-        .told(|case| case.due_to().map(str::to_owned)),
+        .told(|case| case.due_to_as_clause()),
     Rule::new(M::NoRoom, K::Down, "instances of {service} fit on no node").rows(rows::INSTANCES),
     Rule::new(
         M::CannotStart,

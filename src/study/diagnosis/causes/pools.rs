@@ -56,7 +56,7 @@ pub(super) const RULES: &[Rule] = &[
         K::Limit,
         "{at} refuses or closes connections",
     )
-    .told(|case| case.due_to().map(str::to_owned))
+    .told(|case| case.due_to_as_clause())
     .besides(&[sole_caller]),
     Rule::new(
         M::Lock,
