@@ -109,7 +109,7 @@ pub mod internal {
     pub use crate::trials::ranking::{
         Criterion, Evidence, Lead, Placing, RankInput, Rationale, TradeOff,
     };
-    pub use crate::trials::trace::follow::{dead_letter_queue, is_lost_in_network};
+    pub use crate::trials::trace::follow::is_lost_in_network;
     pub use model::DOUBT;
     pub use model::internal::{INCOMPLETE, OPEN_QUESTION};
 

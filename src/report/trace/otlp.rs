@@ -7,7 +7,6 @@
 
 use serde::Serialize;
 use std::collections::BTreeMap;
-use study::internal::dead_letter_queue;
 use study::trace::record::{Span, SpanKind, Trace, Traces};
 
 /// The bytes of the file.
@@ -135,11 +134,8 @@ fn attributes(span: &Span, link: Option<&Span>) -> Attributes {
     }
     if let Some(message) = span.message {
         let (queue, operation) = match link {
-            Some(publisher) => (
-                dead_letter_queue(span).unwrap_or(&publisher.name),
-                "process",
-            ),
-            None => (&*span.name, "send"),
+            Some(publisher) => (span.to.as_ref().unwrap_or(&publisher.name), "process"),
+            None => (&span.name, "send"),
         };
         attributes.text("messaging.system", "stormglass");
         attributes.text("messaging.destination.name", queue);

@@ -127,7 +127,7 @@ pub struct Span {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub hedge: bool,
     /// For an attempt: the instance that it was sent to, as `service-instance`; absent if no instance was
-    /// known.
+    /// known. For a consumer: the dead-letter queue that its message was moved to.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub to: Option<String>,
     /// For a request at an instance: why that refused it. For a call: the last layer of the policy that refused

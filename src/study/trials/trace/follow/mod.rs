@@ -328,15 +328,6 @@ pub fn is_lost_in_network(span: &super::record::Span) -> bool {
     events.any(|event| matches!(&*event.what, LOST_REQUEST | LOST_RESPONSE))
 }
 
-/// The event of a consumer whose message has become a dead letter, before the name of its queue.
-const DEAD_LETTER: &str = "a dead letter in ";
-
-/// The queue from which a consumer has its message, if that is not the one to which it was published.
-pub fn dead_letter_queue(span: &super::record::Span) -> Option<&str> {
-    let mut events = span.events.iter();
-    events.find_map(|event| event.what.strip_prefix(DEAD_LETTER))
-}
-
 /// The outcome of work without a caller, or that was lost with its instance.
 const STOPPED: &str = "stopped";
 

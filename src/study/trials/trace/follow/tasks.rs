@@ -1,6 +1,6 @@
 //! The spans of what an instance does for a chosen request, from its arrival to its answer.
 
-use super::{DEAD_LETTER, Task, Tracer, put};
+use super::{Task, Tracer, put};
 use crate::trials::trace::record::SpanKind;
 use crate::trials::trace::tree::Actor;
 use clock::Instant;
@@ -89,7 +89,7 @@ impl Tracer<'_> {
                 span.link = Some(parent);
                 if tree.get(parent).message != Some(message) {
                     let queue = &self.model.queues[queue as usize].name;
-                    tree.note(now, Some(home), &format!("{DEAD_LETTER}{queue}"));
+                    tree.get(home).to = Some(queue.clone());
                 }
             }
             JobTrigger::Transaction { undoes: true, .. } => {
