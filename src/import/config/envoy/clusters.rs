@@ -88,7 +88,7 @@ impl<'a> Cluster<'a> {
         };
         let service = match *addresses {
             // The address is that of the sidecar's own service.
-            [only] if is_loopback(only) && is_alone(only) => from.to_owned(),
+            [only] if is_loopback(only) && is_alone(only) => backend.own_service(files, system),
             _ => backend.service(files, system),
         };
         if is_monitoring(&service, None) {

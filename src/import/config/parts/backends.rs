@@ -74,6 +74,28 @@ impl Backend<'_> {
         }
     }
 
+    /// Its service, if the proxy is a sidecar of that. The name of another deployed service makes this a doubt.
+    pub(crate) fn own_service(&self, files: &Files, system: &mut System) -> String {
+        if let Some(given) = system.alias(self.proxy, self.name) {
+            return given;
+        }
+        let named = names::service(self.name);
+        if named != self.proxy && files.described.contains_key(&named) {
+            self.doubt_loopback(self.proxy, system);
+        }
+        self.proxy.to_owned()
+    }
+
+    fn doubt_loopback(&self, service: &str, system: &mut System) {
+        let (addresses, proxy) = (self.addresses.join(", "), self.proxy);
+        let text = format!(
+            "{addresses} is in the container of {proxy}: {service} stands for what listens there. If that is another \
+             service, add `--alias {}=SERVICE`",
+            self.name
+        );
+        system.doubt_at(self.place, text);
+    }
+
     /// The services in the network of the proxy's container, if all of its addresses stay there.
     fn neighbours<'a>(&self, files: &'a Files) -> Option<BTreeSet<&'a str>> {
         let is_loopback = self.addresses.iter().all(|address| is_loopback(address));
@@ -110,13 +132,7 @@ impl Backend<'_> {
                 ..container.placement
             };
         }
-        let (addresses, proxy) = (self.addresses.join(", "), self.proxy);
-        let text = format!(
-            "{addresses} is in the container of {proxy}: {service} stands for what listens there. If that is another \
-             service, add `--alias {}=SERVICE`",
-            self.name
-        );
-        system.doubt_at(self.place, text);
+        self.doubt_loopback(&service, system);
         Some(service)
     }
 

@@ -67,3 +67,10 @@ fn each_container_of_a_proxy_has_the_process_behind_it() {
         has(&model, &["back-app:\n    instances: 3"]);
     }
 }
+
+#[test]
+fn a_cluster_with_the_name_of_another_service_is_a_doubt() {
+    let model = model(ENVOY, "");
+    let (_, doubts) = model.split_once("\ndoubts:").unwrap();
+    has(doubts, &["127.0.0.1:8080", "--alias front=SERVICE"]);
+}
