@@ -22,9 +22,9 @@ pub struct Piece {
 }
 
 /// A test statistic above this many standard errors is no chance.
-pub const SURE: f64 = 4.0;
+pub const SIGNIFICANT_Z_SCORE: f64 = 4.0;
 /// A share that is more standard errors off is refuted.
-pub const REFUTED: f64 = 2.5;
+pub const REFUTING_Z_SCORE: f64 = 2.5;
 /// More pieces take longer, and do not make the result better.
 const ENOUGH: usize = 20_000;
 /// The shares that are tried are the multiples of one over this.
@@ -89,7 +89,7 @@ pub fn by_slowdown(places: &[Vec<Piece>], cores: u32) -> (Share, f64) {
     let (mut share, mut best) = (
         Share {
             high: 0.0,
-            is_shown: none > SURE,
+            is_shown: none > SIGNIFICANT_Z_SCORE,
             ..Share::ANY
         },
         (none.abs(), spread),
@@ -97,7 +97,7 @@ pub fn by_slowdown(places: &[Vec<Piece>], cores: u32) -> (Share, f64) {
     for step in 1..=STEPS {
         let value = f64::from(step) / f64::from(STEPS);
         let (left, spread) = dependence(places, value, cores);
-        if left < -REFUTED {
+        if left < -REFUTING_Z_SCORE {
             share.high = value;
             return (share, best.1);
         }
@@ -227,8 +227,9 @@ pub fn by_exclusion(processes: &[&Occupancy]) -> (Share, Option<u64>) {
     let error = seen.max(1.0).sqrt();
     let share = Share {
         value: (1.0 - seen / expected).max(0.0),
-        high: (1.0 - (seen - REFUTED * error) / expected).clamp(0.05, 1.0),
-        is_shown: seen < expected - SURE * expected.sqrt() && busy.handover.is_some(),
+        high: (1.0 - (seen - REFUTING_Z_SCORE * error) / expected).clamp(0.05, 1.0),
+        is_shown: seen < expected - SIGNIFICANT_Z_SCORE * expected.sqrt()
+            && busy.handover.is_some(),
     };
     (share, busy.handover.filter(|_| share.is_shown))
 }

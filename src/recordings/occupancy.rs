@@ -55,7 +55,7 @@ pub struct AtLevel {
 }
 
 /// The longest time from one leaving to the next entering, if that one has waited.
-pub const HANDOVER: u64 = 10_000_000;
+pub const MAX_HANDOVER_NS: u64 = 10_000_000;
 /// With fewer waits, they may be chance.
 const FEW: usize = 3;
 
@@ -175,7 +175,7 @@ impl AtLevel {
             for (end, next) in place.successors(level) {
                 let gap = next.start.saturating_add(place.slack).saturating_sub(end);
                 any_came |= next.came.is_some();
-                if gap <= HANDOVER
+                if gap <= MAX_HANDOVER_NS
                     && next
                         .came
                         .is_some_and(|came| came.saturating_add(place.slack) < end)
@@ -209,7 +209,9 @@ impl AtLevel {
 fn beyond_chance(mut gaps: Vec<(u64, f64)>, slack: u64) -> Option<u64> {
     gaps.sort_unstable_by_key(|(gap, _)| *gap);
     let mut most = 0.0;
-    for window in [HANDOVER / 10, HANDOVER / 3, HANDOVER].map(|window| window + 2 * slack) {
+    for window in [MAX_HANDOVER_NS / 10, MAX_HANDOVER_NS / 3, MAX_HANDOVER_NS]
+        .map(|window| window + 2 * slack)
+    {
         let seen = gaps.partition_point(|(gap, _)| *gap <= window) as f64;
         let chance: f64 = gaps
             .iter()

@@ -5,6 +5,9 @@ use crate::system::kafka::{HEARTBEAT, INITIAL_DELAY, KafkaPart, KafkaSettings, P
 use crate::system::{Origin, Queue, QueueKeys, Service, Site, Sourced, Step, System};
 
 const SOFTWARE: &str = "Kafka 4.3";
+const LINGER: &str = "producer.linger";
+/// Its default of `linger.ms`.
+const DEFAULT_LINGER_NS: f64 = 5e6;
 
 /// The one Kafka of a system.
 pub(super) struct Cluster {
@@ -143,6 +146,7 @@ impl Cluster {
                 let mut keys = stated_keys(&queue, system);
                 self.add_brokers(&queue, &mut keys, system);
                 add_group(&queue, &mut keys, system);
+                match_traced_publish(&queue, &mut keys, system);
                 // What traces have shown gives way only to a setting in a file.
                 keys.retain(|key, value| {
                     value.origin.is_declared() || !queue.keys.contains_key(key)
@@ -288,6 +292,42 @@ fn stated_keys(queue: &Queue, system: &mut System) -> QueueKeys {
             .or_insert(Sourced::new("3s".into(), Origin::Default(SOFTWARE.into())));
     }
     keys
+}
+
+/// A simulated producer waits for its batch, and the traced time of a publish may have that wait already.
+fn match_traced_publish(queue: &Queue, keys: &mut QueueKeys, system: &mut System) {
+    let Some(traced_ns) = queue.publish_ns else {
+        return;
+    };
+    let stated_ns = keys.get(LINGER).and_then(|it| units::nanos(&it.value, 1.0));
+    let linger_ns = stated_ns.unwrap_or(DEFAULT_LINGER_NS);
+    if traced_ns > linger_ns {
+        for endpoint in system.services.iter_mut().flat_map(|it| &mut it.endpoints) {
+            shorten_publishes(&mut endpoint.steps, &queue.name, linger_ns);
+        }
+    } else if traced_ns > 0.0 && stated_ns.is_none() {
+        let why = "a traced publish takes less than the default";
+        keys.insert(LINGER, Sourced::assumed("0s".into(), why));
+    } else {
+        let evidence = "handlers go on before a batch is sent";
+        keys.insert("producer.wait", Sourced::recorded("false".into(), evidence));
+    }
+}
+
+/// Takes so many nanoseconds from the step in front of each publish to a queue, which has its traced time.
+fn shorten_publishes(steps: &mut [Step], queue: &str, ns: f64) {
+    let mut is_before_publish = false;
+    for step in steps.iter_mut().rev() {
+        if let (true, Step::Wait(time) | Step::Compute(time)) = (is_before_publish, &mut *step)
+            && !time.value.is_zero()
+        {
+            time.value = time.value.scaled(1.0 - ns / time.value.mean());
+        }
+        is_before_publish = matches!(step, Step::Publish(name) if name == queue);
+        for inner in step.inner_mut() {
+            shorten_publishes(inner, queue, ns);
+        }
+    }
 }
 
 /// Guesses the partitions, and leaves out what Kafka would refuse.

@@ -5,17 +5,23 @@ use super::flow::Flow;
 use crate::notation::Distribution;
 use crate::system::{LoadStep, Origin, Service, Sourced, Step, System};
 
-/// The guessed work leaves a service at most this busy at the highest load that it has carried.
+/// The guessed work leaves a service at most this busy at the highest load of a test.
 const MAX_UTILIZATION: f64 = 0.5;
-/// A step has been carried if at most this share of its requests failed.
+/// A step bounds the guesses if at most this share of its requests failed. It may still be an overload, which only
+/// shortens the guess that calibration starts from.
 const MAX_FAILING: f64 = 0.2;
 
 pub(super) fn bound_guesses(system: &mut System) {
-    let carried = Vec::from_iter(system.steps.iter().filter(|step| is_carried(step)));
-    let Some(highest_rate) = carried.iter().map(|step| step.rate()).reduce(f64::max) else {
+    let steps = Vec::from_iter(
+        system
+            .steps
+            .iter()
+            .filter(|step| has_mostly_succeeded(step)),
+    );
+    let Some(highest_rate) = steps.iter().map(|step| step.rate()).reduce(f64::max) else {
         return;
     };
-    let shortest_ns = carried.iter().filter_map(|step| mean_ns(step));
+    let shortest_ns = steps.iter().filter_map(|step| mean_ns(step));
     let shortest_ns = shortest_ns.fold(f64::INFINITY, f64::min);
     let flow = Flow::new(system);
     // Only where all times are guesses does it follow that the guesses are too long.
@@ -33,7 +39,7 @@ pub(super) fn bound_guesses(system: &mut System) {
     }
 }
 
-fn is_carried(step: &LoadStep) -> bool {
+fn has_mostly_succeeded(step: &LoadStep) -> bool {
     let failed: f64 = step.requests.iter().map(|kind| kind.failed).sum();
     step.rate().is_normal() && failed <= MAX_FAILING * step.rate() * step.seconds
 }

@@ -249,6 +249,8 @@ pub(crate) struct Queue {
     /// The service for whose messages it stands, if it was made of one.
     pub(crate) broker: Option<String>,
     pub(crate) keys: QueueKeys,
+    /// For how long traced handlers usually waited for a publish.
+    pub(crate) publish_ns: Option<f64>,
 }
 
 impl Queue {

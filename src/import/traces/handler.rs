@@ -4,7 +4,7 @@
 use super::requests::{Call, Requests, Target};
 use super::variant::{Group, Variant};
 use crate::system::Need;
-use recordings::internal::spans::{CLOCK, is_whole_tick};
+use recordings::internal::spans::{CLOCK_ERROR_NS, is_whole_tick};
 use std::collections::BTreeMap;
 
 /// How often calls were repeated after a failure.
@@ -179,7 +179,7 @@ impl Handler {
             let (latest, _, varies) = known.entry(call.target).or_default();
             let is_retry_of = |failed: &Call| {
                 failed.failed
-                    && failed.end <= call.start.saturating_add(CLOCK)
+                    && failed.end <= call.start.saturating_add(CLOCK_ERROR_NS)
                     && (!looped.contains(&call.target) || *varies && failed.subject == call.subject)
             };
             let retries = self.retries.entry(call.target).or_default();
@@ -297,7 +297,8 @@ fn overlap(first: &Call, second: &Call) -> bool {
     let both = first.end.min(second.end).saturating_sub(second.begin());
     let shorter = (first.end - first.begin()).min(second.end - second.begin());
     let is_coarse = is_whole_tick(second.begin());
-    both > shorter / 10 && !(is_coarse && first.end <= second.begin().saturating_add(CLOCK))
+    both > shorter / 10
+        && !(is_coarse && first.end <= second.begin().saturating_add(CLOCK_ERROR_NS))
 }
 
 fn counted(calls: &[Call]) -> Group {
@@ -369,8 +370,8 @@ mod tests {
     fn call(target: u32, start: u64, end: u64, failed: bool) -> Call {
         Call {
             target: Target::Endpoint(target),
-            start: start * CLOCK,
-            end: end * CLOCK,
+            start: start * CLOCK_ERROR_NS,
+            end: end * CLOCK_ERROR_NS,
             failed,
             answered: false,
             subject: 0,
@@ -378,6 +379,7 @@ mod tests {
             callee: None,
             connect: None,
             queued: 0,
+            in_background: false,
         }
     }
 

@@ -1,7 +1,7 @@
 //! Spans that are not what they seem: fragments, clocks that disagree, clients under a name of their own.
 
 use super::tree::Tree;
-use recordings::internal::spans::{CLOCK, Name, Names, Span, SpanKind};
+use recordings::internal::spans::{CLOCK_ERROR_NS, Name, Names, Span, SpanKind};
 use std::collections::BTreeSet;
 
 /// The number of inconsistencies between spans.
@@ -39,7 +39,7 @@ impl Irregularities {
         }
         let within = parent.start..=parent.end();
         self.early += u64::from(span.service != parent.service && !within.contains(&span.start));
-        self.late += u64::from(span.end() > parent.end().saturating_add(CLOCK));
+        self.late += u64::from(span.end() > parent.end().saturating_add(CLOCK_ERROR_NS));
     }
 }
 

@@ -2,11 +2,12 @@
 
 use super::Traces;
 use super::handler::Handler;
+use super::parts::Spent;
 use super::requests::EndpointId;
 use super::software::add_software;
 use super::steps::StepBuilder;
 use super::workloads::{Arrivals, arrivals, measured, starts};
-use crate::notation::names;
+use crate::notation::{median, names};
 use crate::system::roles::is_load_generator;
 use crate::system::{Endpoint, Origin, Queue, Runtime, Step, System};
 use recordings::internal::spans::{Name, is_method};
@@ -255,6 +256,17 @@ impl Traces {
         consumers
     }
 
+    fn publish_ns(&self, queue: Name) -> Option<f64> {
+        let parts = self
+            .parts
+            .iter()
+            .filter(|part| part.spent == Spent::Publish(queue));
+        let waits = parts.flat_map(|part| &part.intervals);
+        median(Vec::from_iter(
+            waits.map(|wait| (wait.end - wait.start) as f64),
+        ))
+    }
+
     fn add_queues(&self, system: &mut System) -> Vec<Arrivals> {
         let requests = &self.requests;
         for (queue, name) in self.naming.queues.iter() {
@@ -264,6 +276,7 @@ impl Traces {
                 None => system.queues.push(Queue {
                     name: name.clone(),
                     consumers,
+                    publish_ns: self.publish_ns(*queue),
                     ..Queue::default()
                 }),
             }

@@ -6,7 +6,7 @@ use super::requests::{Request, Target};
 use super::work::AllWork;
 use crate::system::machines::{Kind, Machine};
 use crate::system::{Origin, Step, System};
-use recordings::internal::contention::{Dependence, SURE};
+use recordings::internal::contention::{Dependence, SIGNIFICANT_Z_SCORE};
 use recordings::internal::occupancy::{Integral, Occupancy, Stay};
 use recordings::internal::quantiles::{median, quantile};
 use recordings::internal::spans::{Name, Place};
@@ -109,7 +109,7 @@ impl Traces {
 
             // One trace more stretches all by `1 / cores`; more than half of that is nearer to it than to none.
             mean(cores + 1) > mean(*cores) * (1.0 + 0.5 / f64::from(*cores))
-                && Dependence::of(points.collect()).sureness() > SURE
+                && Dependence::of(points.collect()).sureness() > SIGNIFICANT_Z_SCORE
         };
         (1..=MAX_CORES)
             .find(is_shared)
@@ -184,7 +184,8 @@ impl Traces {
                     let Target::Queue(queue) = call.target else {
                         continue;
                     };
-                    let gap = (call.end - call.start, is_quiet(call.start, call.end));
+                    let end = call.awaited_until();
+                    let gap = (end - call.start, is_quiet(call.start, end));
                     publishing
                         .entry((service_of(caller), queue))
                         .or_default()
@@ -245,9 +246,11 @@ impl Traces {
             }
         }
         for ((service, queue), gaps) in publishing {
-            let (Some(time), service) = (gaps.work(), &self.naming.services[&service]) else {
+            let (Some(time), Some(work)) = (gaps.work(), work.services.get_mut(&service)) else {
                 continue;
             };
+            work.publishing.insert(queue);
+            let service = &self.naming.services[&service];
             let step = Step::work(time as f64, Origin::Measured(gaps.0.len()));
             let publish = Step::Publish(self.naming.queues[&queue].clone());
             let services = system

@@ -8,7 +8,7 @@ use crate::system::{Origin, Sourced, Step};
 use recordings::internal::quantiles::median;
 use recordings::internal::spans::Name;
 
-/// A shorter wait for a connection is not worth a step.
+/// A shorter wait is not worth a step.
 const SHORT: f64 = 200e3;
 /// A shorter step seldom loses its core, so that its times say nothing. It is taken to compute.
 const SLICE: u64 = 3_000_000;
@@ -24,6 +24,15 @@ pub(super) enum Spent {
     Unrecorded,
     /// Getting a connection to this store.
     Connect(Name),
+    /// Publishing a message to this queue.
+    Publish(Name),
+}
+
+impl Spent {
+    /// Whether the time needs no CPU.
+    pub(super) fn is_wait(self) -> bool {
+        matches!(self, Self::Connect(_) | Self::Publish(_))
+    }
 }
 
 /// The times of one step.
@@ -91,7 +100,7 @@ pub(super) fn steps(
         let time = Sourced::new(time, Origin::Measured(times.len()));
         match part.spent {
             _ if part.joins.is_some() => None,
-            Spent::Connect(_) => (!is_none).then_some(Step::Wait(time)),
+            Spent::Connect(_) | Spent::Publish(_) => (!is_none).then_some(Step::Wait(time)),
             Spent::Held if is_zero => None,
             Spent::Own | Spent::Held | Spent::Unrecorded => Some(Step::Compute(time)),
         }

@@ -4,7 +4,7 @@ use super::Traces;
 use super::requests::Call;
 use crate::system::{CallLimit, Origin, Pool, Sourced, System};
 use recordings::internal::occupancy::{AtLevel, Integral, Occupancy, Stay};
-use recordings::internal::spans::{CLOCK, Name, Place};
+use recordings::internal::spans::{CLOCK_ERROR_NS, Name, Place};
 use std::collections::BTreeMap;
 
 /// By service, store and process: the time in which the pool had no free connection.
@@ -103,7 +103,7 @@ impl Traces {
                     .take_while(|later| later.connect.is_none())
                     .fold(call.end, |end, later| end.max(later.end));
                 // Getting a free connection takes a moment, too.
-                let came = Some(asked.saturating_add(CLOCK));
+                let came = Some(asked.saturating_add(CLOCK_ERROR_NS));
                 let stay = Stay {
                     start: got,
                     end: end.max(got),

@@ -4,7 +4,7 @@ use super::requests::{Request, Requests};
 use super::statistics::Statistics;
 use crate::system::{CALLERS_LIMIT, Origin, Runtime, Sourced};
 use recordings::internal::occupancy::{AtLevel, Occupancy, Stay};
-use recordings::internal::spans::{CLOCK, Name, Place, is_whole_tick};
+use recordings::internal::spans::{CLOCK_ERROR_NS, Name, Place, is_whole_tick};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// An instance: its host, and its port, as a host may have several.
@@ -57,7 +57,7 @@ impl Processes {
         for ((service, place), (port, stays)) in stays {
             let processes = all.entry(service).or_default();
             if stays.iter().all(|stay| is_whole_tick(stay.start)) {
-                processes.slack = CLOCK;
+                processes.slack = CLOCK_ERROR_NS;
             }
             processes.requests += stays.len();
             let occupancy = Occupancy::new(stays, processes.slack);

@@ -6,7 +6,7 @@
 
 use super::Traces;
 use super::parts::Part;
-use recordings::internal::contention::{Dependence, Piece, REFUTED, SURE};
+use recordings::internal::contention::{Dependence, Piece, REFUTING_Z_SCORE, SIGNIFICANT_Z_SCORE};
 use recordings::internal::crowd::{Crowd, Group, Guess};
 use recordings::internal::spans::{Name, Place};
 
@@ -108,9 +108,9 @@ impl Traces {
                     let fits = fits.map(|cores| guests.fit(&sample, cores, self.seen));
                     let sureness = guests.slowdown(&sample, &present, work);
                     let has_few_cores = guests.services.iter().any(|it| it.has_few_cores);
-                    let fit = if sureness > SURE {
+                    let fit = if sureness > SIGNIFICANT_Z_SCORE {
                         best(fits)
-                    } else if sureness > REFUTED && has_few_cores {
+                    } else if sureness > REFUTING_Z_SCORE && has_few_cores {
                         // What looks like cores of one service may be those of all.
                         best(fits).filter(|fit| fit.spread < guests.spread_apart(&sample, work))
                     } else {
@@ -350,7 +350,7 @@ impl Guests {
                 .iter()
                 .fold(Dependence::default(), |sum, [_, left]| sum.with(left));
             fit.spread = left.spread();
-            fit.is_too_slow |= round == 0 && left.sureness() < -REFUTED;
+            fit.is_too_slow |= round == 0 && left.sureness() < -REFUTING_Z_SCORE;
             // A sample hides most of the crowd.
             if round == ROUNDS || seen < 1.0 {
                 break;
@@ -379,7 +379,7 @@ impl Guest {
             return None;
         }
         let (long, error) = ((raw.sum / slope).clamp(0.0, 1.0), left.error() / slope);
-        let is_refuted = |share: f64| (share - long).abs() > REFUTED * error;
+        let is_refuted = |share: f64| (share - long).abs() > REFUTING_Z_SCORE * error;
         let share = match long {
             _ if error > EXACT && !is_refuted(self.usual) => return None,
             // Handlers seldom sleep, and Linux prefers a process that has just woken.

@@ -222,6 +222,9 @@ impl StepBuilder<'_> {
             steps.extend([wait, holding::opened(&self.naming.services[&store])]);
             steps.push(self.time(Spent::Held, stage.held.clone()));
         }
+        if let [(Target::Queue(queue), _)] = stage.group[..] {
+            body.push(self.time(Spent::Publish(queue), stage.publishing.clone()));
+        }
         body.append(&mut branches[0]);
     }
 
@@ -282,8 +285,7 @@ impl StepBuilder<'_> {
             let is_none = total <= 50e3 * part.intervals.len() as f64;
             let is_a_turn =
                 self.takes_turns && part.spent == Spent::Own && !part.intervals.is_empty();
-            let is_a_wait = matches!(part.spent, Spent::Connect(_));
-            if (is_none || is_short) && !is_a_turn && !is_a_wait {
+            if (is_none || is_short) && !is_a_turn && !part.spent.is_wait() {
                 (part.joins, moved) = (Some(home), moved + total);
             }
         }

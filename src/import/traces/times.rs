@@ -95,6 +95,7 @@ impl Traces {
         let is_undisturbed = |interval: &&Interval| match part.spent {
             Spent::Own | Spent::Held => interval.end - interval.start < longest,
             Spent::Unrecorded => self.is_prompt(interval, all),
+            Spent::Publish(queue) => !work.publishing.contains(&queue),
             Spent::Connect(store) => {
                 let exhausted = pools.get(&(part.service, store, request(interval).place));
                 self.is_prompt(interval, all)
@@ -114,7 +115,7 @@ impl Traces {
                     let time = work.alone(self.place_of(part, interval), interval);
                     time.saturating_sub(turn).max(time / 2)
                 }
-                Spent::Connect(_) => interval.end - interval.start,
+                Spent::Connect(_) | Spent::Publish(_) => interval.end - interval.start,
             };
             (interval.request, time)
         };
@@ -124,8 +125,8 @@ impl Traces {
             .filter(is_undisturbed)
             .map(time)
             .collect();
-        let is_enough = times.len() >= FEW.min(part.intervals.len().div_ceil(2))
-            || matches!(part.spent, Spent::Connect(_));
+        let is_enough =
+            times.len() >= FEW.min(part.intervals.len().div_ceil(2)) || part.spent.is_wait();
         if is_enough {
             times
         } else {

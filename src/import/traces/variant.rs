@@ -1,7 +1,7 @@
 //! One order of calls in a handler, with the times between them in all requests that had it.
 
 use super::requests::{Call, Request, Target};
-use recordings::internal::spans::CLOCK;
+use recordings::internal::spans::CLOCK_ERROR_NS;
 use std::collections::BTreeMap;
 
 /// Calls, with how often each is made in one request: in parallel if they are in a group, otherwise one after
@@ -29,6 +29,8 @@ pub(crate) struct Stage {
     /// The waits for a connection, and the own time between getting one and using it.
     pub(crate) connects: Vec<Interval>,
     pub(crate) held: Vec<Interval>,
+    /// The waits for a broker to take a message.
+    pub(crate) publishing: Vec<Interval>,
 }
 
 /// Requests of an endpoint that make the same calls in the same order, all of them or some.
@@ -92,8 +94,12 @@ impl Variant {
                 stage.held.push(interval(got, first.start));
             }
             // With a coarse clock a call seems to begin too early, and then also ends too early.
-            let early = Some(free.saturating_sub(first.begin())).filter(|early| *early <= CLOCK);
-            let end = calls.iter().map(|call| call.end).max().unwrap_or(free);
+            let early =
+                Some(free.saturating_sub(first.begin())).filter(|early| *early <= CLOCK_ERROR_NS);
+            let end = calls.iter().map(Call::awaited_until).max().unwrap_or(free);
+            if let Target::Queue(_) = first.target {
+                stage.publishing.push(interval(free.max(first.start), end));
+            }
             free = free.max(end.saturating_add(early.unwrap_or(0)));
             times[*at] += 1;
         }
@@ -153,6 +159,7 @@ impl Stage {
         self.between.append(&mut other.between);
         self.connects.append(&mut other.connects);
         self.held.append(&mut other.held);
+        self.publishing.append(&mut other.publishing);
     }
 }
 

@@ -7,14 +7,14 @@ use super::parts::{Part, Spent};
 use super::processes::{Instance, Processes};
 use super::requests::Request;
 use recordings::internal::contention::{Piece, Share, by_exclusion, by_slowdown, lost, occupancy};
-use recordings::internal::occupancy::{HANDOVER, Integral, Occupancy, Stay};
+use recordings::internal::occupancy::{Integral, MAX_HANDOVER_NS, Occupancy, Stay};
 
 use super::software::add_software;
 use super::variant::Interval;
 use crate::system::{CpuShare, Origin, Service, Sourced, System};
 use recordings::internal::quantiles::quantile;
-use recordings::internal::spans::{CLOCK, Name, Place};
-use std::collections::BTreeMap;
+use recordings::internal::spans::{CLOCK_ERROR_NS, Name, Place};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// What requests did to each other at one service.
 #[derive(Default)]
@@ -30,6 +30,8 @@ pub(super) struct Work {
     pub(super) around: u64,
     /// By callee on its machine: the work for a call after the callee's span has ended.
     pub(super) receiving: BTreeMap<Name, u64>,
+    /// The queues for which the time of a publish is work.
+    pub(super) publishing: BTreeSet<Name>,
     /// A guess of the CPU time for each request that the traces do not show.
     pub(super) unseen: u64,
     /// The work between two stretches of own time in an event loop, such as for sending and receiving.
@@ -62,7 +64,7 @@ impl Work {
     pub(super) fn was_busy(&self, request: &Request, end: u64, time: u64) -> bool {
         let computing = self.computing.get(&request.place);
         computing.is_some_and(|computing| {
-            computing.between(end.saturating_sub(time), end.saturating_sub(CLOCK)) > 0.0
+            computing.between(end.saturating_sub(time), end.saturating_sub(CLOCK_ERROR_NS)) > 0.0
         })
     }
 
@@ -89,7 +91,7 @@ impl Traces {
     pub(super) fn work(&self, system: &mut System) -> AllWork {
         let mut parts: BTreeMap<Name, Vec<usize>> = BTreeMap::new();
         for (at, part) in self.parts.iter().enumerate() {
-            if !matches!(part.spent, Spent::Connect(_)) {
+            if !part.spent.is_wait() {
                 parts.entry(part.service).or_default().push(at);
             }
         }
@@ -158,7 +160,7 @@ impl Traces {
         let caller = work
             .services
             .get(&self.requests.service_of(request.endpoint));
-        let time = (interval.end - interval.start).min(HANDOVER);
+        let time = (interval.end - interval.start).min(MAX_HANDOVER_NS);
         !caller.is_some_and(|caller| caller.was_busy(request, interval.end, time))
     }
 

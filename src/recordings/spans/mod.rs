@@ -15,7 +15,7 @@ use model::internal::EndpointKind;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Spans of one process may be this far off: those of Node begin at a whole millisecond.
-pub const CLOCK: u64 = 1_000_000;
+pub const CLOCK_ERROR_NS: u64 = 1_000_000;
 /// A longer span has a wrong time, such as a missing start, or a negative duration without its sign.
 pub const MAX_DAYS: u64 = 30;
 /// A time in the year 2116, which leaves room for sums of times.
@@ -23,7 +23,7 @@ pub const MAX_START: u64 = 1 << 62;
 
 /// Whether a time may be from such a coarse clock.
 pub fn is_whole_tick(time: u64) -> bool {
-    time % CLOCK < CLOCK / 100
+    time % CLOCK_ERROR_NS < CLOCK_ERROR_NS / 100
 }
 
 /// A text that occurs often, by its number.

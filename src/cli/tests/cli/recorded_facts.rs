@@ -1,14 +1,8 @@
 //! An import does not contradict its own input.
 
-use crate::support::{assert_near, capacity_range, folder, stormglass};
+use crate::support::{assert_near, capacity_range, folder, json_of, read, stormglass};
 use serde_json::{Value, json};
 use std::fmt::Write;
-use tempfile::TempDir;
-
-fn ask(dir: &TempDir, line: &str) -> Value {
-    let (json, _) = stormglass(dir.path(), &*format!("{line} --format json"), 0);
-    serde_json::from_str(&json).unwrap()
-}
 
 const ONE_CORE: &str = "services: {api: {image: example/api, ports: ['80:80'], cpus: 1}}";
 
@@ -27,12 +21,12 @@ fn summary(rate: f64, ms: f64) -> String {
 fn a_guessed_service_carries_the_load_of_its_test() {
     for ms in [0.5, 8.0] {
         let dir = folder(&[("compose.yaml", ONE_CORE), ("k6.json", &summary(2e3, ms))]);
-        let imported = ask(
+        let imported = json_of(
             &dir,
             "import compose.yaml k6.json --rate 2000/s --out m.yaml",
         );
         assert!(capacity_range(&imported)[0] >= 2e3, "{imported}");
-        let run = ask(
+        let run = json_of(
             &dir,
             "run m.yaml --set run.duration=20s --set run.warmup=2s",
         );
@@ -49,14 +43,14 @@ fn the_range_begins_at_the_carried_load_also_if_the_model_cannot_carry_it() {
     ]);
     let stated =
         "--set services.api.workers=1 --set services.api.endpoints.request=[compute:\t9ms]";
-    let imported = ask(
+    let imported = json_of(
         &dir,
         &format!("import compose.yaml k6.json --out m.yaml {stated}"),
     );
     assert_near(&imported["check"]["capacity"]["load"], 1e3 / 9.0, 0.05);
     assert_eq!(imported["check"]["capacity"]["is_checked"], false);
     assert_eq!(capacity_range(&imported)[0], 500.0);
-    assert_eq!(capacity_range(&ask(&dir, "capacity m.yaml"))[0], 500.0);
+    assert_eq!(capacity_range(&json_of(&dir, "capacity m.yaml"))[0], 500.0);
 }
 
 #[test]
@@ -73,7 +67,7 @@ fn a_slow_step_without_failures_or_a_backlog_was_carried() {
         }
     }
     let dir = folder(&[("compose.yaml", ONE_CORE), ("results.jtl", &results)]);
-    let imported = ask(&dir, "import compose.yaml results.jtl --out m.yaml");
+    let imported = json_of(&dir, "import compose.yaml results.jtl --out m.yaml");
     assert!(capacity_range(&imported)[0] >= 0.98 * 40.0, "{imported}");
 }
 
@@ -88,8 +82,8 @@ fn span(trace: u64, id: u64, parent: u64, (service, kind): (&str, &str), tags: V
 
 fn deliveries_per_message(spans: Vec<Value>) -> Value {
     let dir = folder(&[("traces.json", &Value::from(spans).to_string())]);
-    ask(&dir, "import traces.json --rate 10/s --out m.yaml");
-    let run = ask(&dir, "run m.yaml");
+    json_of(&dir, "import traces.json --rate 10/s --out m.yaml");
+    let run = json_of(&dir, "run m.yaml");
     let mean = |metric: &str| run["metrics"][metric]["mean"].as_f64().unwrap();
     (mean("queues.mails.delivered") / mean("queues.mails.published")).into()
 }
@@ -115,8 +109,8 @@ fn messages_alone_give_the_rate() {
     let topic = || json!({"kafka.topic": "mails"});
     let spans = (1..=100).map(|trace| span(trace, 1, 0, ("mailer", "CONSUMER"), topic()));
     let dir = folder(&[("traces.json", &Value::from_iter(spans).to_string())]);
-    ask(&dir, "import traces.json --out m.yaml");
-    let run = ask(&dir, "run m.yaml --set run.duration=30m");
+    json_of(&dir, "import traces.json --out m.yaml");
+    let run = json_of(&dir, "run m.yaml --set run.duration=30m");
     assert_near(&run["metrics"]["mails.throughput"]["mean"], 1.0, 0.1);
 }
 
@@ -125,10 +119,10 @@ fn a_request_whose_caller_had_given_up_fails_once() {
     let status = |trace: u64| json!({"http.status_code": if trace.is_multiple_of(5) { "499" } else { "200" }});
     let at_entry = (1..=50).map(|trace| span(trace, 1, 0, ("web", "SERVER"), status(trace)));
     let dir = folder(&[("traces.json", &Value::from_iter(at_entry).to_string())]);
-    let imported = ask(&dir, "import traces.json --rate 50/s --out m.yaml");
+    let imported = json_of(&dir, "import traces.json --rate 50/s --out m.yaml");
     let mut notes = imported["notes"].as_array().unwrap().iter();
     assert!(notes.any(|note| note["about"] == "status 499 or 460"));
-    let run = ask(&dir, "run m.yaml");
+    let run = json_of(&dir, "run m.yaml");
     assert_near(&run["metrics"]["work.availability"]["mean"], 0.8, 0.03);
 }
 
@@ -146,8 +140,51 @@ fn the_settings_of_tests_are_left_out() {
         let file = format!("shop/src/{file}.properties");
         let main = ("shop/src/main/java/App.java", "");
         let dir = folder(&[("compose.yaml", compose), main, (&file, calls)]);
-        let imported = ask(&dir, "import . --out m.yaml");
+        let imported = json_of(&dir, "import . --out m.yaml");
         let model = imported["model"].as_str().unwrap();
         assert_eq!(model.contains("call: login"), is_read, "{model}");
+    }
+}
+
+/// Traces of a request of 30 ms, which begins to publish a message after 4 ms.
+fn publishing(publish_ms: u64) -> String {
+    let mut spans = Vec::new();
+    for trace in 1..=50 {
+        let topic = || json!({"kafka.topic": "mails"});
+        let mut request = span(trace, 1, 0, ("web", "SERVER"), json!({}));
+        let mut publish = span(trace, 2, 1, ("web", "PRODUCER"), topic());
+        let mut consume = span(trace, 3, 2, ("mailer", "CONSUMER"), topic());
+        let start = request["timestamp"].as_u64().unwrap();
+        request["duration"] = 30_000.into();
+        publish["timestamp"] = (start + 4_000).into();
+        publish["duration"] = (1_000 * publish_ms).into();
+        consume["timestamp"] = (start + 50_000).into();
+        spans.extend([request, publish, consume]);
+    }
+    Value::from(spans).to_string()
+}
+
+#[test]
+fn the_time_of_a_publish_counts_once() {
+    let kafka = "\
+services:
+  web: {image: example/web, environment: {KAFKA_BOOTSTRAP_SERVERS: 'kafka:9092'}}
+  mailer: {image: example/mailer, environment: {KAFKA_BOOTSTRAP_SERVERS: 'kafka:9092'}}
+  kafka: {image: 'apache/kafka:4.0.0'}";
+    // Shorter than Kafka's linger, longer than it, and outlasting the request.
+    for publish_ms in [2, 8, 20, 40] {
+        for others in ["", "compose.yaml"] {
+            let traces = publishing(publish_ms);
+            let dir = folder(&[("traces.json", &traces), ("compose.yaml", kafka)]);
+            let import = format!("import traces.json --time 0steps --out m.yaml {others}");
+            stormglass(dir.path(), import.trim(), 4);
+            let run = json_of(&dir, "run m.yaml");
+            let latency = run["metrics"]["work.latency.p50"]["mean"].as_f64().unwrap();
+            let model = read(&dir, "m.yaml");
+            assert!(
+                (29.0..32.0).contains(&latency),
+                "{publish_ms} ms: {latency}\n{model}"
+            );
+        }
     }
 }

@@ -2,7 +2,7 @@
 
 use super::super::tree::Tree;
 use super::{Call, Endpoint, EndpointId, Requests, Target, queue_of};
-use recordings::internal::spans::{CLOCK, Name, Names, Role, Span, SpanKind, store_in};
+use recordings::internal::spans::{CLOCK_ERROR_NS, Name, Names, Role, Span, SpanKind, store_in};
 
 /// So many calls are searched for the one that belongs to a span.
 const NEAR: usize = 64;
@@ -77,6 +77,7 @@ impl Requests {
                 callee,
                 connect: None,
                 queued: 0,
+                in_background: false,
             };
             found.push((call, span));
         };
@@ -203,7 +204,8 @@ fn is_pool_check(tree: &Tree<'_>, at: u32) -> bool {
 /// Gives a connection to the next call to its store, or to one beside that if that has its own. Otherwise the span is
 /// a second record of the same wait: a pool and its driver each have one for a new connection.
 fn assign(connect: &Span, found: &mut [Found<'_>]) {
-    let first = found.partition_point(|(call, _)| call.start.saturating_add(CLOCK) < connect.end());
+    let first = found
+        .partition_point(|(call, _)| call.start.saturating_add(CLOCK_ERROR_NS) < connect.end());
     let fits = |(_, span): &&mut Found<'_>| {
         span.store && connect.peer.or(span.peer) == span.peer.or(connect.peer)
     };
@@ -213,8 +215,9 @@ fn assign(connect: &Span, found: &mut [Found<'_>]) {
         .filter(fits)
         .map(|(call, _)| call);
     let Some(next) = calls.next() else { return };
-    let is_beside =
-        |call: &&mut Call| call.connect.is_none() && call.start.saturating_add(CLOCK) < next.end;
+    let is_beside = |call: &&mut Call| {
+        call.connect.is_none() && call.start.saturating_add(CLOCK_ERROR_NS) < next.end
+    };
     let beside = calls.find(is_beside).filter(|_| next.connect.is_some());
     let call = beside.unwrap_or(next);
     let [asked, got] = call.connect.unwrap_or([connect.start, connect.end()]);

@@ -3,9 +3,9 @@
 
 use super::{Call, Request, Requests, Target};
 use crate::system::CallLimit;
-use recordings::internal::occupancy::{AtLevel, HANDOVER, Occupancy, Stay};
+use recordings::internal::occupancy::{AtLevel, MAX_HANDOVER_NS, Occupancy, Stay};
 use recordings::internal::quantiles::median;
-use recordings::internal::spans::{CLOCK, Name, Place, is_whole_tick};
+use recordings::internal::spans::{CLOCK_ERROR_NS, Name, Place, is_whole_tick};
 use std::collections::BTreeMap;
 
 /// With fewer requests that show a limit, it may be chance.
@@ -170,7 +170,7 @@ impl Requests {
                     let follows = in_a_row
                         && call.connect.is_none()
                         && last_callee == Some(callee)
-                        && call.start + CLOCK >= free;
+                        && call.start + CLOCK_ERROR_NS >= free;
                     match uses.last_mut().filter(|_| follows) {
                         Some(last) => last.stay.end = last.stay.end.max(call.end),
                         None => uses.push(Use {
@@ -217,7 +217,7 @@ impl Requests {
             uses.extend(of_place.iter().map(|one| {
                 let (free, got) = (one.free, one.stay.start);
                 let was_exhausted_last =
-                    exhausted.between(free.max(got.saturating_sub(HANDOVER)), got) > 0.0;
+                    exhausted.between(free.max(got.saturating_sub(MAX_HANDOVER_NS)), got) > 0.0;
                 let was_exhausted_mostly = 2.0 * exhausted.between(free, got) > (got - free) as f64;
                 (*one, was_exhausted_last || was_exhausted_mostly)
             }));
@@ -249,5 +249,5 @@ fn stay(request: &Request, start: u64, end: u64) -> Stay {
 fn occupancy(uses: &[Use]) -> Occupancy {
     let is_coarse = uses.iter().all(|one| is_whole_tick(one.stay.start));
     let stays = uses.iter().map(|one| one.stay).collect();
-    Occupancy::new(stays, if is_coarse { CLOCK } else { 0 })
+    Occupancy::new(stays, if is_coarse { CLOCK_ERROR_NS } else { 0 })
 }

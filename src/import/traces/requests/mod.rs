@@ -10,7 +10,9 @@ use super::tree::Tree;
 use crate::system::CallLimit;
 use crate::system::data::EndpointKind;
 use recordings::internal::effects;
-use recordings::internal::spans::{Name, Names, Place, Role, Span, SpanKind, Spans};
+use recordings::internal::spans::{
+    CLOCK_ERROR_NS, Name, Names, Place, Role, Span, SpanKind, Spans,
+};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// An operation of a service, by its number in [`Requests::endpoints`].
@@ -56,9 +58,20 @@ pub(crate) struct Call {
     pub(crate) connect: Option<[u64; 2]>,
     /// How long it waited for a [`CallLimit`] before its start.
     pub(crate) queued: u64,
+    /// Whether it is a message that was still being sent when the handler went on.
+    pub(crate) in_background: bool,
 }
 
 impl Call {
+    /// When the handler stopped waiting for it.
+    pub(crate) fn awaited_until(&self) -> u64 {
+        if self.in_background {
+            self.start
+        } else {
+            self.end
+        }
+    }
+
     /// When the handler began to wait for it.
     pub(crate) fn begin(&self) -> u64 {
         self.connect
@@ -431,8 +444,9 @@ impl Requests {
     ) -> &mut Request {
         let first_call = self.calls.len();
         let no_connection = self.add_calls(tree, endpoint, parts, names);
-        let calls = &self.calls[first_call..];
         let (start, end) = (span.start, span.end());
+        mark_background(&mut self.calls[first_call..], end);
+        let calls = &self.calls[first_call..];
         let call_failed = no_connection || calls.iter().any(|call| call.failed);
         self.all.push_mut(Request {
             endpoint,
@@ -450,6 +464,16 @@ impl Requests {
             first_call: first_call as u32,
             calls: calls.len() as u32,
         })
+    }
+}
+
+/// Finds the messages whose spans outlast the start of the next call, or the `end` of their request.
+fn mark_background(calls: &mut [Call], end: u64) {
+    let mut went_on = end;
+    for call in calls.iter_mut().rev() {
+        let is_message = matches!(call.target, Target::Queue(_));
+        call.in_background = is_message && call.end > went_on.saturating_add(CLOCK_ERROR_NS);
+        went_on = went_on.min(call.begin());
     }
 }
 
