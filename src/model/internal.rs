@@ -14,7 +14,7 @@ pub use crate::language::schema::definitions;
 pub use crate::language::services::balancer::BALANCER_SETTINGS;
 pub use crate::language::settings::{Key, STEP, effective_value, forms, keys_within, word};
 pub use crate::language::shape::LIMIT;
-pub use crate::language::template::valid_scenarios;
+pub use crate::language::template::{has_section, valid_scenarios};
 pub use crate::lint::{
     Conflict, conflicts, is_about_preset, is_advisory, offered, pool_conflicts,
     warning_in_scenarios,

@@ -3,7 +3,8 @@
 use super::{Project, normalized};
 use crate::error::diagnostics;
 use crate::{Diagnostic, Error, Progress};
-use model::{Document, Experiment, Loaded, Report, Set, Template};
+use model::internal::has_section;
+use model::{Experiment, Loaded, Report, Set, Template};
 use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -105,13 +106,10 @@ impl Project {
     /// Reads the main file as a model, or else as an experiment, and then its model.
     pub(crate) fn model_or_experiment(&self) -> Result<(Input, Option<Experiment>), Error> {
         let main = self.input()?;
-        let text = main.template.text();
-        let has = |document: &Document, key| document.root().get(key).is_some();
-        let document = Document::new(text.to_owned());
-        if document.is_some_and(|document| has(&document, "services") && !has(&document, "vary")) {
+        if has_section(&main.template, "services") && !has_section(&main.template, "vary") {
             return Ok((main, None));
         }
-        let experiment = self.changed(self.experiment_of(text)?)?;
+        let experiment = self.changed(self.experiment_of(main.template.text())?)?;
         Ok((self.input_of(&experiment.model)?, Some(experiment)))
     }
 

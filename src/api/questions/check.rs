@@ -6,8 +6,8 @@ use crate::request::request;
 use crate::{
     Answer, Diagnostic, Error, Job, PlannedSweep, Progress, Project, Question, Render, Style,
 };
-use model::internal::warning_in_scenarios;
-use model::{Document, Loaded, Model, Part, Place, Scenario, Set};
+use model::internal::{has_section, warning_in_scenarios};
+use model::{Loaded, Model, Part, Place, Scenario, Set};
 use schemars::JsonSchema;
 use serde::Serialize;
 
@@ -123,16 +123,16 @@ impl CheckResult {
     /// Returns the warnings that every question about this model has.
     fn fill(&mut self, project: &Project, with_places: bool) -> Result<Vec<Diagnostic>, Error> {
         let input = project.input()?;
-        let text = input.template.text();
-        if is_experiment(text) {
+        let template = &input.template;
+        if has_section(template, "vary") && !has_section(template, "services") {
             // A pipe cannot be read again.
-            let project = project.clone().with_file(&project.file, text);
+            let project = project.clone().with_file(&project.file, template.text());
             let planned = PlannedSweep::new(&project, &Progress::new())?;
             self.valid = true;
             return Ok(planned.warnings);
         }
         let loaded = input.model(&project.sets)?;
-        let scenarios = input.template.scenarios(&loaded)?;
+        let scenarios = template.scenarios(&loaded)?;
         let assumed = |one: &model::Assumption| AssumedValue {
             paths: one.paths.clone(),
             assumed: one.assumed.clone(),
@@ -141,9 +141,7 @@ impl CheckResult {
         };
         self.valid = true;
         self.doubts = model::doubts([&loaded]);
-        self.warnings = diagnostics(&model::lint(&loaded));
-        let in_scenarios = scenario_warnings(&input, &loaded, &scenarios, &project.sets);
-        self.warnings.extend(diagnostics(&in_scenarios));
+        self.warnings = diagnostics(&all_warnings(&input, &loaded, &scenarios, &project.sets));
         self.assumptions = loaded.sources.assumptions().iter().map(assumed).collect();
         self.scenarios = scenarios.into_iter().map(|one| one.name).collect();
         if with_places {
@@ -153,8 +151,8 @@ impl CheckResult {
     }
 }
 
-/// The warnings that only scenarios have. Those that several share stand once.
-fn scenario_warnings(
+/// The warnings of a model, and then those that only its scenarios have. Those that several share stand once.
+fn all_warnings(
     input: &Input,
     loaded: &Loaded,
     scenarios: &[Scenario],
@@ -174,18 +172,9 @@ fn scenario_warnings(
             }
         }
     }
-    let own = all[of_model..].iter();
-    Vec::from_iter(own.map(|(warning, names)| warning_in_scenarios(loaded, names, warning)))
-}
-
-fn is_experiment(text: &str) -> bool {
-    let document = Document::new(text.to_owned());
-    let has = |key| {
-        document
-            .as_ref()
-            .is_some_and(|document| document.root().get(key).is_some())
-    };
-    has("vary") && !has("services")
+    let of_scenarios = (all.split_off(of_model).into_iter())
+        .map(|(warning, names)| warning_in_scenarios(loaded, &names, &warning));
+    Vec::from_iter(all.into_iter().map(|(own, _)| own).chain(of_scenarios))
 }
 
 /// The verdict and the assumptions; for an invalid model, a line for each error.

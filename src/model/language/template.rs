@@ -131,6 +131,11 @@ impl Template {
     }
 }
 
+/// Whether the file has this key at its top level.
+pub fn has_section(template: &Template, key: &str) -> bool {
+    template.tree.get(key).is_some()
+}
+
 /// The scenarios that can run, and the name of each other one with its first error.
 pub fn valid_scenarios(
     template: &Template,
