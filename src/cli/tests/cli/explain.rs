@@ -221,6 +221,28 @@ workloads: {u: {target: s.e, batch: {size: 50, at: 5s}}}
     );
 }
 
+#[test]
+fn a_service_keeps_its_name_at_the_start_of_a_sentence() {
+    let model = "
+run: {duration: 20s}
+slo: {availability: 99%}
+services:
+  shop: {workers: 32, pools: {db: {size: 8, max_wait: 100ms}}, endpoints: {get: [{hold: db, steps: [call: store.get]}]}}
+  store: {workers: 8, endpoints: {get: [compute: 50ms]}}
+workloads: {u: {target: shop.get, arrivals: {poisson: {rate: 40/s}}}}
+";
+    let dir = folder(&[("m.yaml", model)]);
+    for cause in [
+        "--set services.shop.endpoints.get.0.leaks=10%",
+        "--set services.shop.pools.db.to=store --set services.store.connections.max=1",
+    ] {
+        let line = format!("explain m.yaml --no-fixes {cause}");
+        let (page, _) = stormglass(dir.path(), line.as_str(), 0);
+        assert!(page.contains("`shop`"), "{page}");
+        assert!(!page.contains("Shop") && !page.contains("Store"), "{page}");
+    }
+}
+
 /// Two workers serve 50 of 100 requests a second, but their number is a guess.
 #[test]
 fn a_root_cause_names_the_assumptions_that_it_rests_on() {
