@@ -74,6 +74,8 @@ mod software;
 mod stability;
 #[cfg(unix)]
 mod stdin;
+#[cfg(unix)]
+mod stored;
 mod support;
 mod sweep;
 mod sweep_design;
