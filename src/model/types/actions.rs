@@ -1,6 +1,6 @@
 //! The steps of a handler as one tree, in which each variant means what it says.
 //!
-//! [`Step`] cannot get further variants, so a model stores a `try` as a `Choose`, an `allocate` as a `Fail`, and their
+//! A model stores a `try` as a `Choose`, an `allocate` as a `Fail`, and their
 //! meaning in side tables. Only this module joins the three. Whatever depends on what a step does reads its tree;
 //! [`Step::walk`] is enough to find the reads or writes of a handler, and `calls` lists its calls.
 

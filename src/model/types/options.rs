@@ -1,4 +1,4 @@
-//! Settings that released types have no field for.
+//! Settings that are kept in side tables, and not in the types that they belong to.
 //!
 //! Programs may name every field of a struct such as [`Service`], and would not compile if it got
 //! another one. So all further settings are *options*, which methods of [`Model`] return.

@@ -3,4 +3,3 @@
 mod admission;
 mod fidelity;
 mod policies;
-mod released;

@@ -32,7 +32,7 @@ pub struct StatedDesign {
     pub labels: BTreeMap<String, String>,
 }
 
-/// The released [`Experiment`] cannot get a field, so its axes carry the design.
+/// The axes of an [`Experiment`] carry the design.
 pub fn stated_design(experiment: &Experiment) -> StatedDesign {
     experiment
         .vary

@@ -15,7 +15,6 @@ pub(crate) fn world(seed: u64, sabotage: Sabotage) -> World {
     let r = &mut random;
     let partitions = 1 + r.below(3) as u32;
     let retain = r.chance(0.5);
-    // No `..Config::default()`: this must not compile if the released struct gets a field.
     let config = Config {
         groups: 1 + r.below(2) as u32,
         capacity: r.chance(0.5).then(|| 2 + r.below(6)),
