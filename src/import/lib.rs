@@ -47,6 +47,7 @@ pub mod internal {
     pub use crate::system::routes::path_template;
     pub use crate::system::{Question, RecordedUse, UsedResource};
     use crate::{Imported, Importer, LoadSteps, MetricsAccount, Source, Unreadable, names};
+    use std::collections::BTreeSet;
 
     /// What an import finds beside the model.
     #[derive(Default, Debug)]
@@ -89,10 +90,11 @@ pub mod internal {
         sources: Vec<Source<'_>>,
     ) -> (Result<Imported, Unreadable>, Findings) {
         let mut findings = Findings::default();
+        let files = BTreeSet::from_iter(sources.iter().map(|source| source.name.clone()));
         let imported = crate::model_of(sources, importer, hints, &mut findings);
         let shown = |error: Unreadable| Unreadable {
             name: names::shown(&error.name),
-            message: names::shown(&error.message),
+            message: crate::system::said(&error.message, &files),
             ..error
         };
         (imported.map_err(shown), findings)
@@ -231,6 +233,7 @@ fn model_of(
     let mut made_of = Vec::new();
     let mut system = System::default();
     system.code_names.aliases.clone_from(&hints.aliases);
+    system.files = sources.iter().map(|source| source.name.clone()).collect();
     let mut unknown = None;
     let found_files = sources.iter().filter(|source| source.found);
     let found_files = Vec::from_iter(found_files.map(|source| source.name.clone()));
@@ -280,6 +283,7 @@ fn model_of(
         Ok(text)
     };
     let opened = configuration.resolve(&open, &mut system)?;
+    system.files.extend(opened.iter().cloned());
     let record = export::Record::new(&configuration, parts.take(), &importer.namespaces, &system);
     made_of.extend(
         opened

@@ -16,6 +16,7 @@ pub mod internal {
     pub mod occupancy;
     pub mod prometheus;
     pub mod quantiles;
+    pub mod redact;
     pub mod spans;
     pub mod status;
     mod words;

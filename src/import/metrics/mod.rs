@@ -26,6 +26,7 @@ mod page;
 mod platform;
 mod profile;
 mod query;
+mod redaction;
 mod regression;
 mod series;
 mod silent;
@@ -41,7 +42,8 @@ pub(crate) use account::add_guessed_limits;
 pub(crate) use answer::is_answer;
 pub use meaning::Description;
 pub use named::NamedMetric;
-pub use query::{Catalog, MetricQuery, Redaction};
+pub use query::{Catalog, MetricQuery};
+pub use redaction::Redaction;
 
 use crate::system::{Origin, ParseError, Service, Step, System};
 use calls::Calls;

@@ -4,9 +4,8 @@ use super::families::{self as known, FACTS, FAMILIES, Fact, Family, Part};
 use super::labels::{EXPORTED, OF_PROBES, Shape};
 use super::meaning::{Description, Meaning, Metric, PARTS};
 use super::named::NamedMetric;
-use super::series::Labels;
 use super::targets::OF_SCRAPE;
-use crate::notation::{Words, requests};
+use crate::notation::Words;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A question in PromQL for one metric. Its answer has the name of the metric, so that an import can read it.
@@ -238,51 +237,4 @@ fn of_family(family: &Family) -> impl Iterator<Item = &'static str> {
         .chain(&OF_FAILURE)
         .map(|(label, _)| *label);
     lists.into_iter().flat_map(Words::iter).chain(others)
-}
-
-/// Takes query strings, passwords and identifiers out of the paths in the answers to one query, before they are saved.
-#[derive(Default, Debug)]
-pub struct Redaction {
-    /// A number for each path that was changed, which keeps its series apart from the others.
-    numbers: BTreeMap<Vec<String>, usize>,
-}
-
-impl Redaction {
-    /// The text of an answer with these paths replaced by their routes.
-    pub fn apply(&mut self, answer: &str) -> String {
-        const KEY: &str = "\"metric\":";
-        let (mut done, mut rest) = (String::with_capacity(answer.len()), answer);
-        while let Some(at) = rest.find(KEY) {
-            let (before, after) = rest.split_at(at + KEY.len());
-            (done, rest) = (done + before, after);
-            let mut objects = serde_json::Deserializer::from_str(after).into_iter::<Labels>();
-            let Some(Ok(mut labels)) = objects.next() else {
-                continue;
-            };
-            let is_path = |label: &str, value: &str| {
-                value.starts_with('/') && label != "id"
-                    || value.contains("://")
-                    || label == "span_name"
-                    || known::OF_ROUTE.has(label) && label != "grpc_method"
-            };
-            let mut paths = Vec::new();
-            for (_, value) in labels
-                .iter_mut()
-                .filter(|(label, value)| is_path(label, value))
-            {
-                let route = requests::route(value);
-                paths.extend((route != *value).then(|| std::mem::replace(value, route)));
-            }
-            if !paths.is_empty() {
-                let next = self.numbers.len();
-                labels.insert(
-                    "redacted".to_owned(),
-                    self.numbers.entry(paths).or_insert(next).to_string(),
-                );
-                done += &serde_json::to_string(&labels).expect("they are texts");
-                rest = &after[objects.byte_offset()..];
-            }
-        }
-        done + rest
-    }
 }

@@ -3,6 +3,7 @@
 use super::families::{FACTS, Fact, MS, Part, S};
 use super::meaning::{Meaning, Metric};
 use super::named::NamedMetric;
+use super::redaction::Redaction;
 use super::series::{Form, LONGEST, Labels, Series};
 use super::tally::bound;
 use super::{guess, labels, members, targets};
@@ -50,6 +51,7 @@ pub(super) struct Store {
     /// The files that have such series.
     files_with_left_out: BTreeSet<Rc<str>>,
     notes: BTreeSet<Note>,
+    redaction: Redaction,
 }
 
 /// All series, by metric.
@@ -81,6 +83,7 @@ impl Store {
             named.for_each(|named| named.relabel(&mut raw.labels));
         }
         if !raw.points.is_empty() {
+            self.redaction.filter(&mut raw.labels);
             let part = self.parts.entry((metric, raw.labels, form));
             let (_, points) = part.or_insert_with(|| (file.clone(), Vec::new()));
             raw.points.append(points);

@@ -1,5 +1,7 @@
-//! Valid names for a model: letters from A to Z, digits, `-` and `_`, at most 100.
+//! Valid names for a model: letters from A to Z, digits, `-` and `_`, at most 100. Each is made by [`service`],
+//! [`services`] or [`endpoint`], which leave out what may be a secret.
 
+use recordings::internal::redact;
 use std::collections::BTreeMap;
 
 const LONGEST: usize = 60;
@@ -10,15 +12,15 @@ pub(crate) fn services<'a>(texts: &[&'a str]) -> BTreeMap<&'a str, String> {
     let mut short: BTreeMap<String, usize> = BTreeMap::new();
     for text in texts {
         if !names.contains_key(text) {
-            *short.entry(plain(host(text), '-')).or_default() += 1;
+            *short.entry(without_domain(text)).or_default() += 1;
             names.entry(text).or_default();
         }
     }
     let mut taken = UsedNames::default();
     for (text, called) in names.iter_mut() {
-        let name = plain(host(text), '-');
+        let name = without_domain(text);
         let name = if short[&name] > 1 {
-            plain(text, '-')
+            service(text)
         } else {
             name
         };
@@ -27,9 +29,13 @@ pub(crate) fn services<'a>(texts: &[&'a str]) -> BTreeMap<&'a str, String> {
     names
 }
 
+fn without_domain(text: &str) -> String {
+    plain(host(&redact::name(text)), '-')
+}
+
 /// What configuration calls a service, as a model can have it.
 pub(crate) fn service(text: &str) -> String {
-    match plain(text, '-') {
+    match plain(&redact::name(text), '-') {
         name if name.is_empty() => "unnamed".into(),
         name => name,
     }
@@ -47,6 +53,7 @@ pub(crate) fn host(text: &str) -> &str {
 
 /// The name of an operation within its service: the method of a gRPC call, the path of a request.
 pub(crate) fn endpoint(operation: &str) -> String {
+    let operation = redact::operation(operation, ":id");
     let operation = operation.trim_start_matches('/');
     let path = match operation.split_once('/') {
         // `shop.CartService/GetCart`, `reviews.shop.svc.cluster.local:9080/*`.
@@ -92,7 +99,7 @@ pub(crate) fn unused(name: &str, taken: &mut UsedNames) -> String {
 
 /// The letters and digits of a text, with one `joint` for everything between them. Other scripts are written with the
 /// letters from A to Z; characters that have no such spelling, with their numbers.
-pub(crate) fn plain(text: &str, joint: char) -> String {
+fn plain(text: &str, joint: char) -> String {
     let latin = deunicode::deunicode_with_tofu_cow(text, "");
     let mut name = String::new();
     for c in latin.chars() {

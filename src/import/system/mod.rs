@@ -30,7 +30,7 @@ pub(crate) use ledger::Weight;
 pub(crate) use load::{CALLERS_LIMIT, CallLimit, CpuShare, IDLE, Load};
 pub(crate) use load_step::TracedArrivals;
 pub use load_step::{LoadStep, LoadSteps, Pace, StepRequests};
-pub(crate) use notes::{ABANDONED, ParseError};
+pub(crate) use notes::{ABANDONED, ParseError, said};
 pub use notes::{Note, Question, Unreadable};
 pub(crate) use occupancy::InUse;
 pub use occupancy::{RecordedUse, UsedResource};
@@ -48,6 +48,8 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The content of all files.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct System {
+    /// The names of the files.
+    pub(crate) files: BTreeSet<String>,
     /// A service keeps its name, and only `service` adds one.
     pub(crate) services: Vec<Service>,
     /// The position of each service.

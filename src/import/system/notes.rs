@@ -2,6 +2,7 @@
 
 use super::{System, Weight};
 use crate::notation::names::shown;
+use recordings::internal::redact;
 use std::borrow::Borrow;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -85,10 +86,24 @@ impl std::fmt::Display for Unreadable {
 
 impl std::error::Error for Unreadable {}
 
+/// A sentence as users get it: one line, without the secrets in what it quotes. The names of these files stay whole.
+pub(crate) fn said(text: &str, files: &BTreeSet<String>) -> String {
+    let is_file = |word: &str| {
+        let without_line = word.rsplit_once(':').map_or(word, |(file, _)| file);
+        files.contains(word) || files.contains(without_line)
+    };
+    shown(&redact::sentence(text, &is_file))
+}
+
 impl System {
+    /// [`said`], with the files of this import.
+    pub(crate) fn said(&self, text: &str) -> String {
+        said(text, &self.files)
+    }
+
     /// The notes, with equal ones about several places joined.
     pub(crate) fn joined_notes(&self) -> Vec<Note> {
-        Self::joined(&self.notes)
+        self.joined(&self.notes)
     }
 
     /// The doubts, with those about failure handling first.
@@ -100,10 +115,10 @@ impl System {
             self.ledger.doubts(Weight::Container),
             self.ledger.doubts(Weight::Unknown),
         ];
-        Self::joined(&all.concat())
+        self.joined(&all.concat())
     }
 
-    fn joined(notes: &[Note]) -> Vec<Note> {
+    fn joined(&self, notes: &[Note]) -> Vec<Note> {
         const SHOWN: usize = 12;
         let mut joined: Vec<(&str, Vec<&str>)> = Vec::new();
         let (mut seen, mut places) = (BTreeSet::new(), BTreeMap::new());
@@ -132,7 +147,7 @@ impl System {
             if places.len() > SHOWN {
                 about += &format!(" and {} others", places.len() - SHOWN);
             }
-            let (about, text) = (shown(&about), shown(text));
+            let (about, text) = (self.said(&about), self.said(text));
             Note { about, text }
         };
         joined.into_iter().map(join).collect()
@@ -152,7 +167,7 @@ impl System {
     }
 
     pub(crate) fn ask(&mut self, text: &str, how: &str) {
-        let (text, how) = (shown(text), shown(how));
+        let (text, how) = (self.said(text), self.said(how));
         self.open
             .push(format!("{}{text} {how}", model::internal::OPEN_QUESTION));
         self.questions.push(Question { text, how });

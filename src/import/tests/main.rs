@@ -15,6 +15,7 @@ mod parts;
 mod platforms;
 mod proxies;
 mod repositories;
+mod secrets;
 mod settings;
 mod state;
 mod traces;

@@ -96,7 +96,7 @@ impl Writer<'_> {
     }
 
     fn commented(&mut self, depth: usize, text: String, comment: &str) {
-        let comment = comment.replace(char::is_control, " ");
+        let comment = self.system.said(&comment.replace(char::is_control, " "));
         self.line(depth, format!("{text}  # {comment}"));
     }
 

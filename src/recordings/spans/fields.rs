@@ -4,7 +4,7 @@ use super::attributes::Attributes;
 use super::operation;
 use super::scalar::Id;
 use super::{MAX_DAYS, MAX_START, Name, Place, Role, SimulatedRequest, Span, SpanKind, Spans};
-use crate::internal::status;
+use crate::internal::{redact, status};
 
 /// The maximum number of spans: each needs 72 bytes, and more again when they are grouped.
 const MAX_SPANS: usize = 8_000_000;
@@ -141,7 +141,7 @@ impl SpanFields {
             role,
             operation: spans.names.number(&operation::name(name, kind, tags)),
             peer: spans.names.number(&peer),
-            queue: spans.names.number(operation::queue(tags)),
+            queue: spans.names.number(&operation::queue(tags)),
             kind,
             failed: operation::failed(tags, self.failed),
             answered: operation::status(tags).is_some(),
@@ -172,11 +172,11 @@ impl SpanOwner {
         // xk6-client-tracing marks its spans; the others have their own name as that of the service.
         spans.invented |=
             tags.any(&["k6"]).is_some() || matches!(text, Some("telemetrygen" | "tracegen"));
-        let service = match (text, tags.any(&["service.namespace", "k8s.namespace.name"])) {
-            (Some(name), Some(namespace)) => {
-                spans.names.number(&operation::qualified(name, namespace))
-            }
-            _ => spans.names.number(text.unwrap_or_default()),
+        let name = redact::name(text.unwrap_or_default());
+        let namespace = tags.any(&["service.namespace", "k8s.namespace.name"]);
+        let service = match text.and(namespace) {
+            Some(namespace) => spans.names.number(&operation::qualified(&name, namespace)),
+            None => spans.names.number(&name),
         };
         let language = tags
             .any(&["telemetry.sdk.language"])

@@ -4,14 +4,13 @@
 use super::attributes::{Attributes, hashed};
 use super::{Role, SpanKind};
 use crate::internal::Words;
-use crate::internal::effects;
+use crate::internal::{effects, redact};
 use model::internal::EndpointKind;
-use std::borrow::Cow;
 
 /// The name of the operation. If a span is only named after its HTTP method, the route identifies it; so it does where
-/// a server has one name for all requests, as is usual in Go. Identifiers in paths are left out, so that all orders are
-/// one operation.
-pub(super) fn name<'a>(name: &'a str, kind: SpanKind, tags: &Attributes) -> Cow<'a, str> {
+/// a server has one name for all requests, as is usual in Go. Values are left out, so that all orders are one
+/// operation.
+pub(super) fn name(name: &str, kind: SpanKind, tags: &Attributes) -> String {
     const ROUTE: [&str; 6] = [
         "http.route",
         "url.template",
@@ -31,14 +30,16 @@ pub(super) fn name<'a>(name: &'a str, kind: SpanKind, tags: &Attributes) -> Cow<
         .trim_end_matches(" /*");
     // Rails names its spans well without a path: `OrdersController#show`.
     let is_general = kind == SpanKind::Server && !name.contains(['/', '#']);
+    let without_values = |text: &str| redact::operation(text, "*");
     match (route, method) {
-        (Some(route), _) if is_method(plain) => format!("{plain} {}", without_ids(route)).into(),
+        (Some(route), _) if is_method(plain) => format!("{plain} {}", without_values(route)),
         (Some(route), Some(method)) if is_general => {
-            format!("{method} {}", without_ids(route)).into()
+            format!("{} {}", without_values(method), without_values(route))
         }
-        _ if !name.contains('/') => name.into(),
-        (_, Some(method)) if !name.contains(' ') => qualified(&without_ids(name), method).into(),
-        _ => without_ids(name),
+        (_, Some(method)) if name.contains('/') && !name.contains(' ') => {
+            qualified(&without_values(name), method)
+        }
+        _ => without_values(name),
     }
 }
 
@@ -51,37 +52,8 @@ pub fn is_method(name: &str) -> bool {
         .any(|method| name.eq_ignore_ascii_case(method))
 }
 
-/// A path whose parts that are numbers or identifiers are `*`, without its query.
-fn without_ids(path: &str) -> Cow<'_, str> {
-    let path = path.split(['?', '#']).next().unwrap_or_default();
-    if !path.split('/').any(is_id) {
-        return Cow::Borrowed(path);
-    }
-    let parts = path.split('/');
-    let parts: Vec<&str> = parts
-        .map(|part| if is_id(part) { "*" } else { part })
-        .collect();
-    Cow::Owned(parts.join("/"))
-}
-
-/// Whether a part of a path is a number, a UUID, a hash or a product code, which differs between requests.
-fn is_id(part: &str) -> bool {
-    let digits = part.bytes().filter(u8::is_ascii_digit).count();
-    let hexadecimal = part.bytes().all(|b| b.is_ascii_hexdigit() || b == b'-');
-    let lengths = part.split('-').map(str::len);
-    lengths.eq([8, 4, 4, 4, 12])
-        || digits == part.len() && digits > 0
-        || part.len() >= 8
-            && digits > 0
-            && part
-                .bytes()
-                .all(|b| b.is_ascii_digit() || b.is_ascii_uppercase())
-        || part.len() >= 12 && hexadecimal && digits > 0
-        || part.len() >= 20 && digits >= 3 && part.bytes().all(|b| b.is_ascii_alphanumeric())
-}
-
 /// The name of the other side: its service, or its host without the port.
-pub(super) fn peer<'a>(remote: Option<&'a str>, role: Role, tags: &'a Attributes) -> Cow<'a, str> {
+pub(super) fn peer(remote: Option<&str>, role: Role, tags: &Attributes) -> String {
     const SERVICE: [&str; 3] = ["service.peer.name", "peer.service", "upstream_cluster.name"];
     const HOST: [&str; 5] = [
         "server.address",
@@ -90,36 +62,35 @@ pub(super) fn peer<'a>(remote: Option<&'a str>, role: Role, tags: &'a Attributes
         "peer.hostname",
         "net.sock.peer.name",
     ];
-    if let Some(service) = remote.filter(|name| !name.is_empty()) {
-        return service.into();
+    // Envoy's `outbound|9080||reviews.shop.svc.cluster.local`.
+    let of_tag = || tags.any(&SERVICE)?.rsplit('|').next();
+    let named = remote.filter(|name| !name.is_empty()).or_else(of_tag);
+    if let Some(service) = named.filter(|name| !name.contains("://")) {
+        return redact::name(service);
     }
-    if let Some(service) = tags.any(&SERVICE) {
-        // Envoy's `outbound|9080||reviews.shop.svc.cluster.local`.
-        return service.rsplit('|').next().unwrap_or(service).into();
-    }
-    let in_url = || tags.any(&["url.full", "http.url"]).and_then(authority);
-    let host = tags.any(&HOST).or_else(in_url).unwrap_or_default();
-    let host = host.split(':').next().unwrap_or_default();
+    let url = || (tags.any(&["url.full", "http.url"])).filter(|url| url.contains("://"));
+    let address = named.or(tags.any(&HOST)).or_else(url);
+    let address = redact::name(address.unwrap_or_default());
+    let host = host(&address);
     let is_address = host.bytes().all(|b| b.is_ascii_digit() || b == b'.');
     let is_local = host == "localhost" || host.starts_with(['/', '[']) || host.starts_with("127.");
     match tags.any(&STORE) {
         // A pool of Java does not know the host of its connections.
         Some(_) if role == Role::Connect && host.is_empty() => "".into(),
-        Some(store) if is_local || host.is_empty() => store.into(),
-        Some(store) if is_address => qualified(store, host).into(),
+        Some(store) if is_local || host.is_empty() => redact::name(store),
+        Some(store) if is_address => qualified(&redact::name(store), host),
         None if is_local || is_address => "".into(),
         _ => host.into(),
     }
 }
 
-/// The host and port of a URL. With an `@` anywhere, a part of it could be taken from a password.
-fn authority(url: &str) -> Option<&str> {
-    let (_, rest) = url.split_once("://")?;
-    let authority = rest.split(['/', '?', '#']).next()?;
-    match authority.rsplit_once('@') {
-        Some((_, host)) if rest.matches('@').count() == 1 => Some(host),
-        _ => (!rest.contains('@')).then_some(authority),
-    }
+/// The host of an address that has no login.
+fn host(address: &str) -> &str {
+    let mut parts = match address.split_once("://") {
+        Some((_, rest)) => rest.split([':', '/']),
+        None => address.split([':', ' ']),
+    };
+    parts.next().unwrap_or_default()
 }
 
 /// Between a name and what tells it from others of the same name.
@@ -127,7 +98,7 @@ pub const QUALIFIER: char = '\u{1}';
 
 /// A name with its namespace, address or method, which is left out later if the name is enough.
 pub(super) fn qualified(name: &str, qualifier: &str) -> String {
-    format!("{name}{QUALIFIER}{qualifier}")
+    format!("{name}{QUALIFIER}{}", redact::name(qualifier))
 }
 
 /// What a span stands for, and the kind that it has for us.
@@ -262,7 +233,7 @@ pub(super) fn is_store(name: &str, tags: &Attributes) -> bool {
 }
 
 /// The queue or topic of a message.
-pub(super) fn queue(tags: &Attributes) -> &str {
+pub(super) fn queue(tags: &Attributes) -> String {
     // With RabbitMQ's default exchange, only the routing key names the queue.
     const QUEUE: [&str; 8] = [
         "messaging.destination.name",
@@ -274,7 +245,7 @@ pub(super) fn queue(tags: &Attributes) -> &str {
         "rabbit.queue",
         "bullmq.queue.name",
     ];
-    tags.any(&QUEUE).unwrap_or_default()
+    redact::name(tags.any(&QUEUE).unwrap_or_default())
 }
 
 /// Whether a span is that of a failure. `is_marked` is what its own status says.
@@ -363,7 +334,7 @@ mod tests {
                 ("http.request.method", "GET"),
                 ("url.path", "/items/7"),
             ]);
-            name(span, SpanKind::Server, &tags).into_owned()
+            name(span, SpanKind::Server, &tags)
         };
         assert_eq!(of("api", ("http.route", "/items/{id}")), "GET /items/{id}");
         assert_eq!(of("HTTP GET", ("http.route", "")), "GET /items/*");
@@ -376,11 +347,12 @@ mod tests {
 
     #[test]
     fn a_url_names_the_other_side_but_never_a_password() {
-        let of = |url: &str| peer(None, Role::Plain, &tags(&[("url.full", url)])).into_owned();
+        let of = |url: &str| peer(None, Role::Plain, &tags(&[("url.full", url)]));
         assert_eq!(of("https://pay.example.com:8443/v1?a=b"), "pay.example.com");
         assert_eq!(of("https://user:secret@pay/v1"), "pay");
-        assert_eq!(of("https://user:se/cret@pay/v1"), "");
-        assert_eq!(of("https://user:s@e/cret@pay/v1"), "");
+        assert_eq!(of("https://user:se/cret@pay/v1"), "pay");
+        assert_eq!(of("https://user:s@e/cret@pay/v1"), "pay");
+        assert_eq!(of("https://user:s@e?cret@pay/v1"), "");
     }
 
     #[test]
