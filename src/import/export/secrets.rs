@@ -2,6 +2,7 @@
 
 use super::file::Line;
 use crate::notation::Words;
+use recordings::internal::redact;
 
 /// Parts of names that are only those of secrets.
 const SURE: Words = Words("passw passphrase secret credential private apikey authorization bearer");
@@ -33,7 +34,7 @@ pub(super) fn doubtful(lines: &[Line]) -> Vec<bool> {
     });
     let marks = marks.into_iter().zip(lines);
     marks
-        .map(|(is_marked, line)| is_marked || has_opaque_variable(&line.text))
+        .map(|(is_marked, line)| is_marked || has_opaque_value(&line.text))
         .collect()
 }
 
@@ -106,6 +107,7 @@ fn marked(lines: &[Line], is_name: impl Fn(&str) -> bool) -> Vec<bool> {
                     || is_named
                     || follows
                     || has_login(text)
+                    || has_secret_in_address(text)
                     || has_random_word(text)
                     || has_uuid(text),
             );
@@ -138,6 +140,19 @@ fn has_login(text: &str) -> bool {
     })
 }
 
+/// Whether the filter of names would take something out of an address or a path in a line.
+fn has_secret_in_address(text: &str) -> bool {
+    let words = text.split([' ', '\t', '"', '\'', ',', ';']);
+    // The name of a variable or of a flag may come first.
+    let values = words.map(|word| match word.split_once('=') {
+        Some((name, value)) if !name.contains('/') => value,
+        _ => word,
+    });
+    let mut addresses =
+        values.filter(|it| it.starts_with('/') || it.contains("://") || it.contains('@'));
+    addresses.any(|address| !address.contains("@sha256:") && redact::name(address) != address)
+}
+
 /// Whether a word is long, and has letters and digits mixed as keys have them.
 fn has_random_word(text: &str) -> bool {
     let mut words = text.split(|c: char| !c.is_ascii_alphanumeric() && c != '+');
@@ -161,8 +176,9 @@ fn has_uuid(text: &str) -> bool {
     })
 }
 
-/// Whether a variable has a value that is neither words nor numbers with their units. Any name may be that of a secret.
-fn has_opaque_variable(text: &str) -> bool {
+/// Whether a value could be a password, since any name may be that of a secret. That of a variable could be unless it is
+/// short, a number or an address. The keys of a format have words as values, so there it needs digits among its letters.
+fn has_opaque_value(text: &str) -> bool {
     /// Shorter words are names such as `http2` and `db01`.
     const MIN_LENGTH: usize = 7;
     let Some((name, value)) = text.split_once([':', '=']) else {
@@ -170,10 +186,15 @@ fn has_opaque_variable(text: &str) -> bool {
     };
     let name = name.trim_matches(['-', ' ', '\t', '{', '"', '\'']);
     let is_variable = name == "value" || !name.contains(char::is_lowercase);
+    let port = value
+        .rsplit_once(':')
+        .map(|(_, end)| end.trim_matches(['"', '\'', ',']));
+    let is_address = value.contains("://") || port.is_some_and(|it| it.parse::<u16>().is_ok());
+    let is_any_word_opaque = is_variable && !is_address && !name.ends_with("HOST");
     let mut words = value.split(|c: char| !c.is_ascii_alphanumeric());
-    is_variable
-        && words.any(|word| {
-            let unit = word.trim_start_matches(|c: char| c.is_ascii_digit());
-            word.len() >= MIN_LENGTH && unit.contains(|c: char| c.is_ascii_digit())
-        })
+    words.any(|word| {
+        let unit = word.trim_start_matches(|c: char| c.is_ascii_digit());
+        word.len() >= MIN_LENGTH && unit.contains(|c: char| c.is_ascii_digit())
+            || is_any_word_opaque && unit.len() >= MIN_LENGTH
+    })
 }

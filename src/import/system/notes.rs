@@ -88,11 +88,13 @@ impl std::error::Error for Unreadable {}
 
 /// A sentence as users get it: one line, without the secrets in what it quotes. The names of these files stay whole.
 pub(crate) fn said(text: &str, files: &BTreeSet<String>) -> String {
-    let is_file = |word: &str| {
+    /// Words of our own that look like a query, or stand where a secret could.
+    const OWN: [&str; 2] = ["/config_dump?include_eds", "SERVICE"];
+    let is_kept = |word: &str| {
         let without_line = word.rsplit_once(':').map_or(word, |(file, _)| file);
-        files.contains(word) || files.contains(without_line)
+        files.contains(word) || files.contains(without_line) || OWN.contains(&word)
     };
-    shown(&redact::sentence(text, &is_file))
+    shown(&redact::sentence(text, &is_kept))
 }
 
 impl System {

@@ -22,7 +22,8 @@ pub(super) fn without_logins(text: &str) -> Cow<'_, str> {
         || authority
             .split_once('@')
             .is_some_and(|(login, _)| login.contains(':'));
-    if !has_password && !(authority.contains('@') && before.ends_with("://")) {
+    let has_user = authority.contains('@') && before.ends_with("://");
+    if !has_password && !has_user {
         return text.into();
     }
     let last_at = text.rfind('@').unwrap_or(first_at);
@@ -44,10 +45,10 @@ pub(super) fn host_of_connection(text: &str) -> Option<&str> {
 /// The text up to where its values begin. All that follows is dropped, because the end of a value cannot be trusted: quotes
 /// are escaped in many ways, and tracers cut long texts off.
 pub(super) fn before_values(text: &str) -> &str {
-    let verb = text.split_whitespace().next().unwrap_or_default();
-    let is_sql = is_one_of(verb, SQL_VERBS);
+    let text = before_arguments(text, false);
+    let is_sql = (text.trim_start().split_once(char::is_whitespace))
+        .is_some_and(|(verb, _)| is_one_of(verb, SQL_VERBS));
     let ends = [
-        end_of_command(text, verb),
         end_of_statement(text).filter(|_| is_sql),
         // SQL quotes the names of tables in this way.
         text.find('"').filter(|_| !is_sql),
@@ -84,26 +85,29 @@ fn end_of_statement(text: &str) -> Option<usize> {
     SIGNS.iter().filter_map(|sign| lower.find(sign)).min()
 }
 
-/// Where the arguments of a command of Redis or memcached begin. The prefix of its key stays: `HGET cart` of `HGET cart:7 total`.
-fn end_of_command(text: &str, verb: &str) -> Option<usize> {
+/// A command of Redis or memcached without its arguments. The prefix of its key stays: `HGET cart` of `HGET cart:7 total`.
+pub(super) fn before_arguments(text: &str, is_of_store: bool) -> &str {
     const COMMANDS: Words = Words(
         "get set setex psetex setnx getset getex getdel mget mset append del unlink exists expire ttl incr incrby decr \
          hget hgetall hmget hset hmset hsetnx hdel hincrby lpush rpush lrem sadd srem sismember smembers zadd zrem zscore \
          xadd publish eval evalsha hello acl config",
     );
-    let (_, arguments) = text.split_once(' ')?;
-    if verb == "AUTH" {
-        return Some(verb.len());
+    let Some((verb, arguments)) = text.split_once(' ') else {
+        return text;
+    };
+    // `GET home page` and `Set up account` are labels of load tests.
+    let is_command = is_of_store || verb != "GET" && !verb.contains(char::is_lowercase);
+    if is_command && verb.eq_ignore_ascii_case("auth") {
+        return verb;
     }
     let (key, more) = arguments.split_once(' ').unwrap_or((arguments, ""));
     if key.contains('/') || !is_one_of(verb, COMMANDS) {
-        return None;
+        return text;
     }
-    // `GET home page` and `Set up account` are labels of load tests.
-    let is_command = verb != "GET" && !verb.contains(char::is_lowercase) && !more.is_empty();
     match key.find(':') {
-        Some(colon) => Some(text.len() - arguments.len() + colon),
-        None => is_command.then_some(verb.len()),
+        Some(colon) => &text[..verb.len() + 1 + colon],
+        None if is_command && !more.is_empty() => verb,
+        None => text,
     }
 }
 

@@ -22,8 +22,10 @@ const BONUS_OF_WORDS: i32 = 3;
 /// logarithm of how much likelier chance is than language to give these pairs of characters.
 pub(super) fn randomness(text: &str) -> i32 {
     let (mut of_text, mut of_stretch, mut highest) = (0, 0, 0);
-    for pair in text.as_bytes().windows(2) {
-        let score = of_pair(pair[0], pair[1]);
+    let bytes = text.as_bytes();
+    for (at, pair) in bytes.windows(2).enumerate() {
+        let next = bytes.get(at + 2).copied().unwrap_or(b' ');
+        let score = of_pair(pair[0], pair[1]) + of_early_end(pair[0], pair[1], next);
         of_text += score;
         of_stretch = (of_stretch + score).max(0);
         highest = highest.max(of_stretch);
@@ -31,9 +33,29 @@ pub(super) fn randomness(text: &str) -> i32 {
     of_text.max(highest - BONUS_OF_WORDS)
 }
 
+/// Words are seldom over after one or two letters, as in `aB7` and `XyZ`, whereas chance changes the case all the time.
+/// The `V` of `getV2` is usual.
+fn of_early_end(first: u8, second: u8, next: u8) -> i32 {
+    const SHORT_WORDS: [&[u8; 2]; 16] = [
+        b"As", b"At", b"By", b"Db", b"Do", b"Id", b"In", b"Ip", b"Is", b"Me", b"My", b"No", b"Of",
+        b"On", b"Or", b"To",
+    ];
+    if !next.is_ascii_uppercase() && !next.is_ascii_digit() {
+        return 0;
+    }
+    match (first.is_ascii_uppercase(), second) {
+        // Such a word also makes up for the change of case before it.
+        (true, _) if SHORT_WORDS.contains(&&[first, second]) => -1,
+        (true, b'a'..=b'z') => 2,
+        (false, b'A'..=b'Z') if first.is_ascii_lowercase() && second != b'V' => 2,
+        _ => 0,
+    }
+}
+
 fn of_pair(first: u8, second: u8) -> i32 {
     if !first.is_ascii_alphanumeric() || !second.is_ascii_alphanumeric() {
-        return -1;
+        // Counted once for each separator.
+        return -i32::from(first.is_ascii_alphanumeric());
     }
     if first.is_ascii_digit() || second.is_ascii_digit() {
         return 2 * i32::from(first.is_ascii_digit() != second.is_ascii_digit());

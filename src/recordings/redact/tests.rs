@@ -14,6 +14,11 @@ fn an_operation_loses_its_values() {
         ("INSERT INTO \"b\" VALUES (1)", "INSERT INTO \"b\""),
         ("HGET cart:anna total", "HGET cart"),
         ("SET greeting hello", "SET"),
+        ("/profiles/olga-petrenko/posts", "/profiles/*/posts"),
+        ("exports.john.doe.ready send", "exports.*.ready send"),
+        ("/posts/42-my-first-post", "/posts/*"),
+        ("login as Tr0ub4dor&3", "login as *"),
+        ("/by/user123", "/by/*"),
         ("mail anna@example.com", "mail *"),
         ("TC01_Login_x9QpLm2Vw7Rt", "TC01_Login_*"),
         ("curl Authorization: Basic abc", "curl Authorization:"),
@@ -21,6 +26,7 @@ fn an_operation_loses_its_values() {
         assert_eq!(operation(text, "*"), expected);
         assert_eq!(operation(expected, "*"), expected);
     }
+    assert_eq!(store_operation("auth marmalade", "*"), "auth");
 }
 
 #[test]
@@ -37,6 +43,8 @@ fn what_programmers_have_named_stays() {
         "gke-prod-default-pool-3f2a9c81-x7kq",
         "ip-192-168-100-123.ec2.internal",
         "users:8080",
+        "maria-db",
+        "/tax/form1040/2-factor",
         "web@docker",
         "注文",
     ] {
@@ -54,7 +62,7 @@ fn names_stay_apart_but_not_by_their_passwords() {
 
 #[test]
 fn a_sentence_loses_only_what_it_quotes() {
-    let own = "Is it 1000000000/s? Pass `--set zones.vm.cores=1` (x9QpLm2Vw7Rt.json:3).";
+    let own = "With HTTP/2, `{see: \"it\"}`. Is it 1000000000/s? Pass `--set zones.vm.cores=1` (x9QpLm2Vw7Rt.json:3).";
     assert_eq!(sentence(own, &|word| word.contains(".json")), own);
     let quoting = "`https://bob:pw@pay/v1?key=1` and DB_PASSWORD=pw are left out";
     let expected = "`https://pay/v1` and DB_PASSWORD=* are left out";

@@ -19,6 +19,8 @@ const MIN_RANDOMNESS_IN_WORD: i32 = 10;
 const MIN_LOWER_CASE_TOKEN: usize = 13;
 /// A shorter word is too weak for a password, and is more likely a term such as `2fa` or `oauth2`.
 const MIN_PASSWORD: usize = 7;
+/// As many as the longest numbers of standards have.
+const MAX_DIGITS_OF_TERM: usize = 5;
 
 const SECRETS: Words = Words(
     "password passwd pwd secret token key apikey authorization credential cookie session sid jsessionid signature otp pin",
@@ -29,8 +31,9 @@ const OWNERS: Words = Words(
      verify confirm activate unsubscribe share hook webhook auth basic",
 );
 /// Words whose number is a part of them, as in `v2`, `oauth2` and `sha256`. `anon` is our own mask.
-const NUMBERED: Words =
-    Words("v alpha beta oauth saml s ec sha md aes rsa base utf http ipv h x top error anon");
+const NUMBERED: Words = Words(
+    "v alpha beta oauth saml s ec sha md aes rsa base utf http ipv h x iso erc top error anon",
+);
 
 /// Whether a segment of a path is a value.
 pub(super) fn is_in_path(segment: &str, previous: &str) -> bool {
@@ -49,7 +52,32 @@ pub(super) fn is_in_path(segment: &str, previous: &str) -> bool {
     // `SAVE20`, `item-123`.
     let is_code =
         segment.len() >= 6 && (digits >= 3 || digits > 0 && !segment.contains(char::is_lowercase));
-    is_number || is_code || is_uuid(segment) || announces_value(previous) && !is_ordinary(segment)
+    is_number
+        || is_code && !is_numbered_term(segment)
+        || is_slug(segment)
+        || is_uuid(segment)
+        || !is_ordinary(segment) && announces_value(previous)
+}
+
+/// `form1099` and `pain.001` name a route, but `user123` does not.
+fn is_numbered_term(segment: &str) -> bool {
+    const RECORDS: Words =
+        Words("order item sku product cart ref inv invoice txn usr cust acct admin");
+    let word = segment.trim_end_matches(|c: char| c.is_ascii_digit());
+    let word = word.strip_suffix('.').unwrap_or(word);
+    let is_of_record = announces_value(word) || ends_with_one_of(word, RECORDS);
+    let is_hexadecimal = word.bytes().all(|byte| byte.is_ascii_hexdigit());
+    word.len() >= 3
+        && segment.len() - word.len() <= MAX_DIGITS_OF_TERM
+        && word.bytes().all(|byte| byte.is_ascii_lowercase())
+        && !is_of_record
+        && !is_hexadecimal
+}
+
+/// A number with the words of its record, as in `42-my-first-post`, or a street address. `2-factor` is none.
+fn is_slug(segment: &str) -> bool {
+    let (number, _) = segment.split_once(['-', '_', '+']).unwrap_or_default();
+    number.len() > 1 && number.bytes().all(|byte| byte.is_ascii_digit())
 }
 
 /// Whether a piece of a word is a value.
@@ -69,6 +97,14 @@ pub(super) fn is_in_word(piece: &str, min_digits: usize) -> bool {
 pub(super) fn is_mail_address(word: &str) -> bool {
     let parts = word.split_once('@').or_else(|| word.split_once("%40"));
     parts.is_some_and(|(user, domain)| !user.is_empty() && domain.contains('.'))
+}
+
+/// Whether a word has all that rules for passwords demand. Names in code have other signs, such as `$` and `#`.
+pub(super) fn is_password(word: &str) -> bool {
+    let kinds = [char::is_uppercase, char::is_lowercase, char::is_numeric];
+    word.len() >= MIN_PASSWORD
+        && word.contains(['!', '%', '&', '^'])
+        && kinds.iter().all(|is_kind| word.contains(is_kind))
 }
 
 /// Whether a secret follows this word for certain.
@@ -139,13 +175,12 @@ fn last_word(text: &str) -> &str {
 
 /// The number of digits that are no part of a [`NUMBERED`] word.
 fn digits_of_values(text: &str) -> usize {
-    const MAX_DIGITS_OF_WORD: usize = 5;
     let (mut digits, mut rest) = (0, text);
     while let Some(start) = rest.find(|c: char| c.is_ascii_digit()) {
         let word = last_word(&rest[..start]);
         let after = rest[start..].trim_start_matches(|c: char| c.is_ascii_digit());
         let count = rest.len() - start - after.len();
-        if count > MAX_DIGITS_OF_WORD || !NUMBERED.iter().any(|it| it.eq_ignore_ascii_case(word)) {
+        if count > MAX_DIGITS_OF_TERM || !NUMBERED.iter().any(|it| it.eq_ignore_ascii_case(word)) {
             digits += count;
         }
         rest = after;

@@ -39,6 +39,7 @@ pub(super) fn name(name: &str, kind: SpanKind, tags: &Attributes) -> String {
         (_, Some(method)) if name.contains('/') && !name.contains(' ') => {
             qualified(&without_values(name), method)
         }
+        _ if is_store(name, tags) => redact::store_operation(name, "*"),
         _ => without_values(name),
     }
 }

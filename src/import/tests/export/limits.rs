@@ -142,6 +142,10 @@ fn no_secret_is_in_a_diff() {
         "      files: https://files.test/a?sv=1&sig=hunter",
         "      hook: https://hooks.test/hunter/3f2a9c1e-77b0-4c55-9a10-0e6f1d2b8c44",
         "      BANK: hunter2",
+        "      BANK: hunterwasser",
+        "      bank: hunter22",
+        "      hook: https://hooks.test/reset/hunter22?to=hunter",
+        "      owner: hunter@example.com",
     ] {
         let text = format!(
             "services:\n  web:\n    environment:\n{secret}\n    scale: 2\n    labels:\n{secret}\n"
