@@ -29,6 +29,8 @@ const MAX_RUNS: u32 = Attempt::MAX as u32 + 1;
 pub(crate) struct CustomLayer {
     name: &'static str,
     is_breaker: bool,
+    /// Whether it implements a built-in layer, and so gets the random numbers that this would get.
+    has_role: bool,
     states: Scoped<State>,
     open: u32,
     half_open: u32,
@@ -65,6 +67,7 @@ impl CustomLayer {
         Self {
             name,
             is_breaker: breaker.is_some(),
+            has_role: config.role != Role::Other,
             states,
             open,
             half_open,
@@ -79,6 +82,15 @@ impl CustomLayer {
     #[inline]
     pub(crate) fn counts(&self) -> Option<(u32, u32)> {
         self.is_breaker.then_some((self.open, self.half_open))
+    }
+
+    fn draws<'e, E: Env>(&self, env: &'e mut E) -> impl FnMut() -> u64 + use<'e, E> {
+        let draw = if self.has_role {
+            E::random
+        } else {
+            E::custom_random
+        };
+        move || draw(env)
     }
 
     #[allow(clippy::too_many_arguments)]
@@ -101,7 +113,8 @@ impl CustomLayer {
         };
         let call = &mut frame.word;
         self.states.get(index).layer.arrives(&env.request());
-        match self.watch(index, |layer| layer.admit(now, call, &mut || env.random())) {
+        let mut random = self.draws(env);
+        match self.watch(index, |layer| layer.admit(now, call, &mut random)) {
             Admit::Wait(span) if !span.is_zero() => {
                 frame.state |= WAITS_TO_BEGIN;
                 out.push(Action::SetTimer(id, now + span));
@@ -130,8 +143,9 @@ impl CustomLayer {
             return Ascend::Pass(outcome);
         }
         let call = &mut frame.word;
+        let mut random = self.draws(env);
         let record = self.watch(frame.index, |layer| {
-            layer.record(now, call, outcome, &mut || env.random())
+            layer.record(now, call, outcome, &mut random)
         });
         match record {
             Record::End(outcome) => {

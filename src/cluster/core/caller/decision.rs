@@ -20,6 +20,8 @@ use std::cell::Cell;
 
 /// Separates the draws of a policy from the other draws of its call.
 const POLICY: u64 = 0x706f_6c69_6379;
+/// Separates the draws of its `custom` layers from those.
+const CUSTOM: u64 = 0x6375_7374_6f6d;
 /// Separates the draw of a call's tokens.
 const COST: u64 = 0x636f_7374;
 
@@ -69,7 +71,7 @@ impl Call {
     #[inline(always)]
     pub(super) fn policy_bits(&mut self) -> Keyed {
         let key = Keyed::child(self.key ^ POLICY, u64::from(self.draws));
-        self.draws += 1;
+        self.draws = self.draws.wrapping_add(1);
         Keyed::new(key)
     }
 }
@@ -77,6 +79,12 @@ impl Call {
 impl Env for CallEnv<'_> {
     fn random(&mut self) -> u64 {
         self.call.policy_bits().next_u64()
+    }
+
+    fn custom_random(&mut self) -> u64 {
+        let key = Keyed::child(self.call.key ^ CUSTOM, u64::from(self.call.custom_draws));
+        self.call.custom_draws = self.call.custom_draws.wrapping_add(1);
+        Keyed::new(key).next_u64()
     }
 
     fn sample(&mut self, source: u32) -> Duration {

@@ -56,7 +56,8 @@ impl Call {
         } else {
             channel.peers
         };
-        (self.attempts, self.draws, self.origin) = (TaskId::NONE, 0, new.origin);
+        (self.attempts, self.origin) = (TaskId::NONE, new.origin);
+        (self.draws, self.custom_draws) = (0, 0);
     }
 }
 

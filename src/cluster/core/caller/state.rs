@@ -26,7 +26,9 @@ pub(crate) struct Call {
     /// The attempts in flight, as a list of tasks linked by [`crate::core::Task::next`].
     pub(crate) attempts: TaskId,
     /// The number of random draws that its policy has made.
-    pub(crate) draws: u32,
+    pub(crate) draws: u16,
+    /// The same for its `custom` layers.
+    pub(crate) custom_draws: u16,
     pub(crate) origin: Origin,
     /// Whether the profiler waits for its end, which clears this.
     pub(crate) is_sampled: bool,
@@ -58,6 +60,7 @@ impl Call {
             mode: CallMode::NoPolicy,
             attempts: TaskId::NONE,
             draws: 0,
+            custom_draws: 0,
             origin: Origin::NONE,
             is_sampled: false,
             pinned: 0,
