@@ -24,6 +24,47 @@ impl Default for Limits {
     }
 }
 
+/// Hands the limits of a run to the event loops in small parts. The loops count events and steps anyway, so they return
+/// regularly at no further cost, and the observer can stop a run whose time hardly advances.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Rations {
+    pub(crate) limits: Limits,
+    /// The last instant that used up a ration of steps, and the steps that it has been given in all.
+    busy: Option<(Instant, u64)>,
+}
+
+impl Rations {
+    /// A few milliseconds of work, or half a second if a plugin in Python decides about each.
+    const EVENTS: u64 = 1 << 14;
+    /// More than a usual instant has, because the fastest event loop does not resume after that.
+    const STEPS: u64 = 1 << 18;
+
+    pub(crate) fn of(limits: Limits) -> Self {
+        Self { limits, busy: None }
+    }
+
+    /// The number of events up to which the loops may go on, after this many.
+    pub(crate) fn events_after(&self, events: u64) -> u64 {
+        self.limits.events.min(events + Self::EVENTS)
+    }
+
+    /// The steps with which each instant begins.
+    pub(crate) fn first_steps(&self) -> u64 {
+        self.limits.steps_at_one_instant.min(Self::STEPS)
+    }
+
+    /// Further steps for an instant that has used up its own; 0 at the limit.
+    pub(crate) fn more_steps(&mut self, now: Instant) -> u64 {
+        let given = match self.busy {
+            Some((instant, given)) if instant == now => given,
+            _ => self.first_steps(),
+        };
+        let more = Self::STEPS.min(self.limits.steps_at_one_instant - given);
+        self.busy = Some((now, given + more));
+        more
+    }
+}
+
 /// How a run ended.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Ended {

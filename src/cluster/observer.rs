@@ -130,6 +130,11 @@ macro_rules! facts {
             fn tick(&mut self, now: Instant, counters: &mut Counters) -> Tick {
                 Tick::At(Instant::NEVER)
             }
+            /// Whether the run has to end at once. Asked after every few milliseconds of work, even if no simulated time
+            /// passes, and so no [`tick`](Self::tick) comes.
+            fn should_stop(&mut self) -> bool {
+                false
+            }
             /// Whether [`Self::tick`] will read [`Counters::limits`] or the load of single instances at this time. They
             /// are brought up to date only then, and at the end of a run.
             fn wants_readings(&self, now: Instant) -> bool {

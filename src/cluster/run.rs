@@ -1,7 +1,7 @@
 //! The event loop: takes the next event, handles it, and everything that follows from it at the same instant.
 
 use crate::core::{AgendaItem, Compact, Event, Exit, Rare, SLOT_BITS};
-use crate::limits::{EndReason, Ended, Limits};
+use crate::limits::{EndReason, Ended, Limits, Rations};
 use crate::observer::{Observer, Tick};
 use crate::world::World;
 use clock::Instant;
@@ -26,9 +26,11 @@ impl World {
         // The number of a timer must fit into an event, and half of the range may be used up between two
         // checks.
         let max = (1 << (SLOT_BITS - 1)) / self.core.stride;
+        self.rations = Rations::of(*limits);
         self.core.limits = Limits {
             in_flight: limits.in_flight.min(max),
-            ..*limits
+            steps_at_one_instant: self.rations.first_steps(),
+            events: self.rations.events_after(self.core.engine.events()),
         };
         let alarm = self.core.in_flight_alarm.as_ref();
         let alarm_at = alarm.map_or(usize::MAX, |alarm| alarm.from);
@@ -112,17 +114,45 @@ impl World {
                 }
             }
             if self.core.steps_left == 0 {
-                return self.step_limit_reached();
+                if let Err(reason) = self.renew_steps(observer) {
+                    return reason;
+                }
+                // The agenda may have more.
+                exit = Exit::Handled;
+                continue;
             }
             // Checked before an event is taken, also after the last one, which may have been interrupted.
             if self.core.is_full() {
                 return self.in_flight_limit_reached();
             }
-            if self.core.engine.events() >= self.core.limits.events {
-                return self.event_limit_reached();
+            if self.core.engine.events() >= self.core.limits.events
+                && let Err(reason) = self.renew_events(observer)
+            {
+                return reason;
             }
             exit = self.core.run_fast(until, tick);
         }
+    }
+
+    /// Lets the loops take further events, unless the run has to end.
+    #[cold]
+    fn renew_events(&mut self, observer: &mut dyn Observer) -> Result<(), EndReason> {
+        let events = self.core.engine.events();
+        if events >= self.rations.limits.events {
+            return Err(self.event_limit_reached());
+        }
+        self.core.limits.events = self.rations.events_after(events);
+        go_on(observer)
+    }
+
+    /// The same for further steps at this instant.
+    #[cold]
+    fn renew_steps(&mut self, observer: &mut dyn Observer) -> Result<(), EndReason> {
+        self.core.steps_left = self.rations.more_steps(self.core.now);
+        if self.core.steps_left == 0 {
+            return Err(self.step_limit_reached());
+        }
+        go_on(observer)
     }
 
     /// Runs the compact form from one `tick` of the observer to the next, as far as it can.
@@ -135,7 +165,7 @@ impl World {
     ) -> Result<Exit, EndReason> {
         while *tick <= until && *tick != Instant::NEVER {
             let before = Instant::from_nanos(tick.as_nanos().saturating_sub(1));
-            match compact.run(&mut self.core, before) {
+            match self.run_compact_until(compact, observer, before)? {
                 Exit::Finished => {
                     self.core.engine.advance(*tick);
                     *tick = self.tick(observer, *tick)?;
@@ -143,7 +173,23 @@ impl World {
                 exit => return Ok(exit),
             }
         }
-        Ok(compact.run(&mut self.core, until))
+        self.run_compact_until(compact, observer, until)
+    }
+
+    fn run_compact_until(
+        &mut self,
+        compact: &mut Compact,
+        observer: &mut dyn Observer,
+        until: Instant,
+    ) -> Result<Exit, EndReason> {
+        loop {
+            let exit = compact.run(&mut self.core, until);
+            let rationed = self.core.limits.events..self.rations.limits.events;
+            if !matches!(exit, Exit::Handled) || !rationed.contains(&self.core.engine.events()) {
+                return Ok(exit);
+            }
+            self.renew_events(observer)?;
+        }
     }
 
     /// Takes samples or calls the observer, whichever is due; returns when one of them is due again.
@@ -295,8 +341,15 @@ impl World {
     fn step_limit_reached(&self) -> EndReason {
         EndReason::Limit(format!(
             "stopped at {}: {} steps without simulated time advancing; look for a loop that takes no time, such as \
-             users without think time calling empty handlers",
-            self.core.now, self.core.limits.steps_at_one_instant
+             users without think time calling empty handlers, or a consumer that publishes to its own queue",
+            self.core.now, self.rations.limits.steps_at_one_instant
         ))
     }
+}
+
+fn go_on(observer: &mut dyn Observer) -> Result<(), EndReason> {
+    if observer.should_stop() {
+        return Err(EndReason::Stopped);
+    }
+    Ok(())
 }

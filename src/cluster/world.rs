@@ -14,6 +14,7 @@ use crate::deployments::Deployments;
 use crate::discovery::ServiceDiscovery;
 use crate::events::{Job, Message, Timer};
 use crate::groups::Groups;
+use crate::limits::Rations;
 use crate::limits::Violation;
 use crate::probes::Probes;
 use crate::queues::Queues;
@@ -42,6 +43,7 @@ pub struct World {
     pub(crate) core: Core,
     /// When the observer of the run wants to be called next.
     pub(crate) observer_due: Instant,
+    pub(crate) rations: Rations,
     groups: Groups,
     standbys: Standbys,
     pub(crate) transactions: Transactions,
@@ -69,6 +71,7 @@ impl World {
         let mut world = Self {
             counters: Counters::default(),
             observer_due: Instant::NEVER,
+            rations: Rations::default(),
             groups: Groups::new(model, &core, seed, replication),
             standbys: Standbys::new(model, &core, seed, replication),
             transactions: Transactions::new(model, &core, seed, replication),

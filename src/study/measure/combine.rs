@@ -1,19 +1,17 @@
 //! Combines all replications into the record of a run: sums, means and their intervals.
-//!
-//! Replications are added in their order, whichever thread ran them, so that floating-point sums have the same
-//! bytes.
 
 use crate::measure::figures::{Aggregation, ComponentKind, ModelParts, Row};
 use crate::measure::observed::{Observed, Pooled};
+use crate::measure::totals::{RowTotals, Total};
 use crate::record::{Entry, Estimate, MetricRecord, RunRecord, Value};
 use clock::Duration;
-use stats::Summary;
 use std::collections::BTreeMap;
 
-/// All replications of a model, in order.
+/// All replications of a model.
 pub(crate) struct Combined<'a> {
     pub(crate) parts: &'a ModelParts<'a>,
-    pub(crate) replications: &'a [Observed],
+    /// The first replication, which gives what cannot be added, such as names and the times of faults.
+    pub(crate) first: &'a Observed,
     pub(crate) pooled: Pooled,
     /// All replications as if they were one.
     pub(crate) all: Observed,
@@ -26,11 +24,12 @@ impl Combined<'_> {
     pub(crate) fn entries(
         &self,
         kind: &'static ComponentKind,
+        totals: &RowTotals,
         metrics: &BTreeMap<String, MetricRecord>,
     ) -> impl Iterator<Item = (String, Entry)> {
         kind.subjects(self.parts).map(move |(number, name)| {
             let metric = |row: &Row| metrics.get(&kind.metric(&name, row)).copied();
-            let entry = self.entry(kind, number, metric);
+            let entry = self.entry(kind, number, totals, metric);
             (name, entry)
         })
     }
@@ -39,27 +38,26 @@ impl Combined<'_> {
         &self,
         kind: &'static ComponentKind,
         number: usize,
+        totals: &RowTotals,
         metric: impl Fn(&Row) -> Option<MetricRecord>,
     ) -> Entry {
         // Their figures are more than means of replications. Only they are looked up, which takes time in a large model.
         let has_objectives = matches!(kind.key, "workloads" | "queues");
-        let rows = kind
-            .rows
-            .iter()
-            .filter(|row| row.applies_to(self.parts, number));
-        let figures = rows.filter_map(|row| {
-            let value = match row.aggregation {
-                Aggregation::Label(_, label) => {
-                    label(self.parts, self.replications.first()?, number)
-                }
-                Aggregation::Sum => self.sum(row, number).map(Value::Count),
-                Aggregation::Mean if has_objectives && row.divisor() == 1.0 => {
+        let rows = totals.of(kind, number);
+        let rows = rows.filter(|(row, _)| row.applies_to(self.parts, number));
+        let figures = rows.filter_map(|(row, total)| {
+            let value = match (&row.aggregation, total) {
+                (Aggregation::Label(_, label), _) => label(self.parts, self.first, number),
+                (Aggregation::Sum, Total::Sum(sum)) => sum.map(Value::Count),
+                (Aggregation::Mean, _) if has_objectives && row.divisor() == 1.0 => {
                     metric(row).map(|metric| Value::Estimate(metric.estimate()))
                 }
-                Aggregation::Mean => Some(Value::Estimate(self.mean(row, number))),
-                Aggregation::Pooled => Some(Value::Number(row.value(&self.all, number))),
-                Aggregation::Kinds => Some(Value::Kinds(self.kinds(kind, row, number))),
-                Aggregation::OneKind => None,
+                (_, Total::Mean(summary)) => {
+                    Some(Value::Estimate(Estimate::of(&summary, row.unit)))
+                }
+                (Aggregation::Pooled, _) => Some(Value::Number(row.value(&self.all, number))),
+                (Aggregation::Kinds, _) => Some(Value::Kinds(kinds(row, totals.of(kind, number)))),
+                (Aggregation::OneKind | Aggregation::Sum | Aggregation::Mean, _) => None,
             };
             let is_empty = matches!(value, Some(Value::Estimate(Estimate { mean: None, .. })));
             let value = value.filter(|_| !is_empty || row.measured.is_none())?;
@@ -67,30 +65,18 @@ impl Combined<'_> {
         });
         figures.collect()
     }
+}
 
-    /// `None` if no replication has a value.
-    fn sum(&self, row: &Row, number: usize) -> Option<u64> {
-        let counts = self.replications.iter();
-        let counts = counts.filter_map(|observed| row.value(observed, number));
-        counts.map(|n| n as u64).reduce(|sum, n| sum + n)
-    }
-
-    fn mean(&self, row: &Row, number: usize) -> Estimate {
-        let values = self.replications.iter();
-        let values = values.filter_map(|observed| row.metric(observed, number));
-        let observed: Summary = values.map(|value| value / row.divisor()).collect();
-        Estimate::of(&observed, row.unit)
-    }
-
-    /// Only kinds that occurred.
-    fn kinds(&self, kind: &ComponentKind, all: &Row, number: usize) -> BTreeMap<String, u64> {
-        let kinds = kind.rows.iter().filter_map(|row| {
-            let name = row.key.strip_prefix(&all.key)?.strip_prefix('.')?;
-            let count = self.sum(row, number).filter(|n| *n > 0)?;
-            Some((name.to_owned(), count))
-        });
-        kinds.collect()
-    }
+/// The counts of the kinds that occurred, among the rows of a component.
+fn kinds<'r>(all: &Row, rows: impl Iterator<Item = (&'r Row, Total)>) -> BTreeMap<String, u64> {
+    let kinds = rows.filter_map(|(row, total)| {
+        let name = row.key.strip_prefix(&all.key)?.strip_prefix('.')?;
+        match total {
+            Total::Sum(Some(count @ 1..)) => Some((name.to_owned(), count)),
+            _ => None,
+        }
+    });
+    kinds.collect()
 }
 
 impl RunRecord {

@@ -28,6 +28,7 @@ pub(crate) mod schedule;
 pub(crate) mod sections;
 pub(crate) mod series;
 pub(crate) mod topology;
+pub(crate) mod totals;
 pub(crate) mod unanswered;
 pub(crate) mod wanted;
 pub(crate) mod windows;

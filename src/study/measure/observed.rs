@@ -236,15 +236,8 @@ impl Observed {
     }
 
     /// All replications as if they were one, for figures that are computed for all of them together.
-    pub(crate) fn all(replications: &[Self], pooled: &Pooled, exhaustion: Exhaustion) -> Self {
-        let edges = replications
-            .first()
-            .map_or(0, |observed| observed.calls.len());
-        let mut calls = vec![Call::default(); edges];
-        for observed in replications {
-            let both = calls.iter_mut().zip(&observed.calls);
-            both.for_each(|(sum, call)| sum.counts.add(&call.counts));
-        }
+    /// `calls` are their sums.
+    pub(crate) fn all(calls: Vec<Call>, pooled: &Pooled, exhaustion: Exhaustion) -> Self {
         Self {
             calls,
             exhaustion: Some(exhaustion),

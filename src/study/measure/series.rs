@@ -83,8 +83,7 @@ impl Combined<'_> {
                 },
             )
         });
-        let groups = self.replications.first().into_iter();
-        let groups = groups.flat_map(|first| &first.groups);
+        let groups = self.first.groups.iter();
         let leaderless = groups.zip(self.parts.model.replicated());
         let leaderless = leaderless.flat_map(|(group, service)| {
             let name = &self.parts.model.services[service].name;
@@ -162,10 +161,7 @@ impl Combined<'_> {
 
     /// The faults and deployments of the first replication, and the pushes that a rollback watches.
     pub(crate) fn faults_and_deployments(&self) -> Vec<FaultSpan> {
-        let Some(first) = self.replications.first() else {
-            return Vec::new();
-        };
-        let model = self.parts.model;
+        let (first, model) = (self.first, self.parts.model);
         let faults = first.faults.iter().map(|(fault, from, to)| {
             let label = model.faults[*fault].kind.label(model);
             mark(label, (*from, *to))
@@ -177,8 +173,7 @@ impl Combined<'_> {
 
     /// When the first replication ended, in seconds.
     pub(crate) fn end(&self) -> f64 {
-        let first = self.replications.first();
-        first.map_or(0.0, |first| self.warmup.as_secs_f64() + first.seconds)
+        self.warmup.as_secs_f64() + self.first.seconds
     }
 }
 

@@ -132,6 +132,34 @@ fn eight_times_as_long_takes_no_more() {
     }
 }
 
+#[test]
+fn many_replications_take_no_more() {
+    let model = "
+run: {duration: 2s, warmup: 0s}
+services: {api: {endpoints: {get: [compute: 10ms]}}}
+workloads: {users: {target: api.get, arrivals: {poisson: {rate: 5/s}}}}";
+    let model = model::read(model, "m.yaml", &(), &[]).unwrap().model;
+    let [few, many] = [100, 1600].map(|count| {
+        peak(
+            "many_replications_take_no_more",
+            &format!("{count} runs"),
+            || {
+                let options = Options {
+                    replications: Some(count),
+                    ..Options::default()
+                };
+                let pool = rayon::ThreadPoolBuilder::new()
+                    .num_threads(2)
+                    .build()
+                    .unwrap();
+                let record = pool.install(|| run(&model, &options, &Progress::new()));
+                assert_eq!(record.unwrap().replications, count);
+            },
+        )
+    });
+    assert!(many < few + 2 * MIB, "{few} KiB, then {many} KiB");
+}
+
 /// Eight parallel replications that each reach the limit: they exceed their share one after the other.
 #[test]
 fn parallel_replications_share_the_memory_of_one() {

@@ -105,6 +105,10 @@ impl Observer for Ticker<'_> {
         Ticker::tick(self, now)
     }
 
+    fn should_stop(&mut self) -> bool {
+        Ticker::should_stop(self)
+    }
+
     fn wants_details(&self) -> bool {
         false
     }

@@ -362,6 +362,11 @@ impl<'a> Ticker<'a> {
         }
         Tick::At(now + self.interval)
     }
+
+    /// Answers [`cluster::Observer::should_stop`].
+    pub(crate) fn should_stop(&self) -> bool {
+        self.progress.poll()
+    }
 }
 
 /// Saturates: ten thousand replications of ten years each leave the range of nanoseconds.

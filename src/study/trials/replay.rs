@@ -98,6 +98,10 @@ impl Observer for RecentFacts<'_> {
         self.ticker.tick(now)
     }
 
+    fn should_stop(&mut self) -> bool {
+        self.ticker.should_stop()
+    }
+
     fn call_started(&mut self, now: Instant, edge: EdgeId) {
         self.at_edge(now, edge, "a call begins");
     }

@@ -54,6 +54,12 @@ pub(crate) trait Watcher {
     /// Adds simulated time.
     fn advance(&self, time: Duration);
     fn is_stopped(&self) -> bool;
+
+    /// Looks at the limit of time, although no simulated time has passed, and says whether to stop.
+    fn poll(&self) -> bool {
+        self.advance(Duration::ZERO);
+        self.is_stopped()
+    }
 }
 
 /// Counts the events of one replication.

@@ -34,6 +34,10 @@ impl Observer for Recorder<'_> {
         Tick::At(next.min(self.next_reading.1).min(self.schedule.end))
     }
 
+    fn should_stop(&mut self) -> bool {
+        self.progress.poll()
+    }
+
     fn wants_readings(&self, now: Instant) -> bool {
         let ends_warmup = !self.warm && now >= self.schedule.warmup_end;
         ends_warmup || now >= self.window_end().min(self.next_reading.1)

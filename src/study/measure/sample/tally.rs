@@ -86,45 +86,49 @@ impl Tally {
         pooled: &mut Pooled,
     ) -> Self {
         let mut tally = Self::new(model);
-        tally.replications = replications.len() as u32;
+        tally.count(model, metrics, replications);
+        tally.take_times(pooled);
+        tally
+    }
+
+    /// Takes the distributions of all its replications out of their pool.
+    pub(crate) fn take_times(&mut self, pooled: &mut Pooled) {
         for (at, latencies) in pooled.latencies.iter_mut().enumerate() {
-            tally.times.insert(Timed::Latency(at), take(latencies));
+            self.times.insert(Timed::Latency(at), take(latencies));
         }
         for (at, delays) in pooled.delays.iter_mut().enumerate() {
-            tally.times.insert(Timed::Delay(at), take(delays));
+            self.times.insert(Timed::Delay(at), take(delays));
         }
-        tally.times.extend(
-            pooled
-                .completion
-                .take()
-                .map(|times| (Timed::Completion, times)),
-        );
-        tally.trials.reserve_exact(metrics.len());
-        for metric in metrics {
-            let mut trials = 0;
+        let completion = pooled.completion.take();
+        self.times
+            .extend(completion.map(|times| (Timed::Completion, times)));
+    }
+
+    /// Adds further replications, but for their distributions.
+    pub(crate) fn count(&mut self, model: &Model, metrics: &[Metric], replications: &[Observed]) {
+        self.replications += replications.len() as u32;
+        self.trials.resize(metrics.len(), 0);
+        for (trials, metric) in self.trials.iter_mut().zip(metrics) {
             for observed in replications {
-                trials += metric.trials(observed);
+                *trials += metric.trials(observed);
             }
-            tally.trials.push(trials);
         }
         for observed in replications {
-            tally
-                .phases
+            self.phases
                 .extend((!observed.phases.is_empty()).then(|| observed.phases.clone()));
-            tally.add_transients(&observed.transients);
-            tally.measured += (observed.seconds * 1e9) as u128;
-            tally.is_near_a_limit |= is_near_a_limit(model, observed);
-            for (at, longest) in tally.spells.iter_mut().enumerate() {
+            self.add_transients(&observed.transients);
+            self.measured += (observed.seconds * 1e9) as u128;
+            self.is_near_a_limit |= is_near_a_limit(model, observed);
+            for (at, longest) in self.spells.iter_mut().enumerate() {
                 *longest = longest.max(spell(model, observed, at));
             }
-            for fault in &mut tally.recurring {
+            for fault in &mut self.recurring {
                 let strikes = observed.strikes.get(fault.number);
                 fault.strikes.add(&strikes.copied().unwrap_or_default());
             }
         }
-        tally.phases.sort();
-        tally.unseen_share = unseen_share(&tally.recurring, tally.measured);
-        tally
+        self.phases.sort();
+        self.unseen_share = unseen_share(&self.recurring, self.measured);
     }
 
     /// Adds other replications of the same model.

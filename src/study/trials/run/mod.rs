@@ -1,7 +1,9 @@
 //! Runs all replications of a model in parallel, and combines them into a record.
 //!
 //! Every replication is a world of its own; threads only share sums of whole numbers. Floating-point figures
-//! are computed in the order of the replications after all have ended.
+//! are computed in the order of the replications as they end.
+
+mod ended;
 
 use crate::StudyError;
 use crate::diagnosis::settings::written::written_limits;
@@ -12,22 +14,25 @@ use crate::measure::figures::kind;
 use crate::measure::metrics::{Metric, Metrics};
 use crate::measure::objectives;
 use crate::measure::observed::{Observed, Pooled};
-use crate::measure::sample::{Sample, Tally};
+use crate::measure::sample::Sample;
 use crate::measure::schedule::Schedule;
 use crate::measure::topology::topology;
+use crate::measure::totals::Totals;
 use crate::measure::wanted::Wanted;
 use crate::measure::within_run::{warnings as too_short, within_run};
 use crate::record::replication::fingerprint;
 use crate::record::{MetricRecord, RunRecord};
-use crate::trials::evaluate::evaluate;
+use crate::trials::evaluate::{batch_size, evaluate};
 use crate::trials::pilot::warmup;
 use crate::trials::progress::Progress;
 use crate::trials::quantity::significant;
 use crate::trials::simulator::{Simulated, Simulator};
 use clock::Instant;
 use cluster::{EndReason, Limits};
+use ended::EndedRuns;
 use model::Model;
 use std::collections::BTreeMap;
+use std::ops::Range;
 use std::sync::Mutex;
 
 /// Options of a run that are not in the model.
@@ -88,30 +93,50 @@ pub(crate) fn run_with_profile(
     if asked == 1 {
         simulator.expect_single();
     }
-    let variant = [(simulator, 0..asked)];
+    let mut variant = [(simulator, 0..0)];
+    let ended = progress.step(|| simulate(&mut variant, asked)).flatten();
+    let (runs, pooled) = ended.ok_or(StudyError::Stopped)?;
+    let mut record = record(&variant[0].0, warmup.warnings, runs, pooled, asked);
+    record.wall_s = (progress.seconds().zip(started)).map_or(0.0, |(now, started)| now - started);
+    Ok(record)
+}
+
+/// Runs the replications in batches, and sets the range of the variant to each. `None` if none has begun.
+fn simulate(
+    variant: &mut [(Simulator<'_>, Range<u32>); 1],
+    asked: u32,
+) -> Option<(EndedRuns, Pooled)> {
     let pool = Mutex::new(Pooled::default());
-    let all = evaluate(&variant, &|_, simulated, own| {
+    let read = |_, simulated: Simulated, own| {
         if simulated.ended.reason == EndReason::Stopped {
             return Some((simulated, Some(own)));
         }
         pool.lock().expect("no one panics while adding").add(own);
         Some((simulated, None))
-    });
-    let mut pooled = pool.into_inner().expect("a panic would have ended the run");
-    let (mut kept, mut partial) = (Vec::new(), None);
-    for (simulated, own) in all.into_iter().flatten() {
-        match own {
-            None => kept.push(simulated),
-            Some(own) => partial = partial.or(Some((simulated, own))),
+    };
+    let (mut runs, mut cut) = (EndedRuns::new(&variant[0].0), None);
+    for first in (0..asked).step_by(batch_size() as usize) {
+        if variant[0].0.progress.is_stopped() {
+            break;
+        }
+        runs.add_up(&variant[0].0);
+        variant[0].1 = first..asked.min(first.saturating_add(batch_size()));
+        for (simulated, own) in evaluate(variant, &read).into_iter().flatten() {
+            match own {
+                None => runs.push(simulated),
+                Some(own) => cut = cut.or(Some((simulated, own))),
+            }
         }
     }
-    if kept.is_empty() {
-        let (simulated, own) = partial.ok_or(StudyError::Stopped)?;
-        (kept, pooled) = (vec![simulated], own);
+    if runs.count == 0 {
+        let (simulated, own) = cut?;
+        runs.push(simulated);
+        return Some((runs, own));
     }
-    let mut record = record(&variant[0].0, warmup.warnings, kept, pooled, asked);
-    record.wall_s = (progress.seconds().zip(started)).map_or(0.0, |(now, started)| now - started);
-    Ok(record)
+    Some((
+        runs,
+        pool.into_inner().expect("a panic would have ended the run"),
+    ))
 }
 
 /// By position; the names are moved, because they take tens of megabytes in a large model.
@@ -124,68 +149,22 @@ fn by_name(metrics: Vec<Metric>, records: Vec<MetricRecord>) -> BTreeMap<String,
     by_name
 }
 
-/// A simulated time for messages: `16 days`, `283 s`.
-fn shown_time(s: f64) -> String {
-    let (time, unit) = match s {
-        s if s >= 2.0 * 86_400.0 => (s / 86_400.0, "days"),
-        s if s >= 7200.0 => (s / 3600.0, "h"),
-        s if s >= 600.0 => (s / 60.0, "min"),
-        s => (s, "s"),
-    };
-    let time = format!("{time:.0$}", usize::from(time < 100.0));
-    format!("{} {unit}", time.trim_end_matches(".0"))
-}
-
-/// Why the run was stopped early: a limit, or the user.
-fn stopped(kept: &[Simulated], asked: u32) -> Option<String> {
-    let limit = kept.iter().find_map(|one| match &one.ended.reason {
-        EndReason::Limit(what) => Some((one.number, what)),
-        _ => None,
-    });
-    let interrupted = match kept {
-        [simulated] if simulated.ended.reason == EndReason::Stopped => Some(format!(
-            "stopped by the user after {} of its first replication",
-            shown_time(simulated.ended.at.as_secs_f64())
-        )),
-        _ if kept.len() < asked as usize => Some(format!(
-            "stopped by the user after {} of {asked} replications",
-            kept.len()
-        )),
-        _ => None,
-    };
-    match (limit, interrupted) {
-        (Some((0, what)), None) => Some(what.clone()),
-        (Some((number, what)), None) => Some(format!("replication {number}: {what}")),
-        (Some((_, what)), Some(interrupted)) => Some(format!("{what}; {interrupted}")),
-        (None, interrupted) => interrupted,
-    }
-}
-
 fn record(
     simulator: &Simulator<'_>,
     mut warnings: Vec<String>,
-    kept: Vec<Simulated>,
+    mut runs: EndedRuns,
     pooled: Pooled,
     asked: u32,
 ) -> RunRecord {
-    let stopped = stopped(&kept, asked);
-    let fingerprint = fingerprint(kept.iter().map(|simulated| simulated.ended.fingerprint));
-    let (mut events, mut reached) = (0, Instant::ZERO);
-    let (mut replications, mut violations) = (Vec::new(), Vec::new());
-    for simulated in kept {
-        events += simulated.ended.events;
-        reached = reached.max(simulated.ended.at);
-        replications.push(simulated.observed);
-        violations.extend(simulated.violations);
-    }
+    let stopped = runs.why_stopped(asked);
     let parts = simulator.parts().expect("a replication has run");
     let schedule = &simulator.schedule;
     let exhaustion = Exhaustion::of(parts, &pooled.windows, schedule);
     let exhausted = exhaustion.list();
     let mut combined = Combined {
         parts,
-        replications: &replications,
-        all: Observed::all(&replications, &pooled, exhaustion),
+        first: (runs.first.as_ref()).unwrap_or_else(|| &runs.latest[0]),
+        all: Observed::all(runs.calls, &pooled, exhaustion),
         pooled,
         window: schedule.window,
         warmup: schedule.warmup_end.since(Instant::ZERO),
@@ -205,15 +184,17 @@ fn record(
     let profiles = std::mem::take(&mut combined.pooled.profiles);
     combined.pooled = Pooled::default();
     let metrics = Metrics::of_parts(parts, &Wanted::ALL);
-    let mut tally = Tally::of(simulator.model, &metrics, &replications, &mut times);
-    let within_run = match &*replications {
-        [simulated] if simulator.single => within_run(&metrics, simulated, &mut tally),
-        _ => None,
-    };
-    let sample = Sample::new(&metrics, &tally, |at| {
-        let values = replications.iter().map(|one| metrics[at].value(one));
-        values.flatten().collect()
-    });
+    runs.totals.add(parts, &metrics, &runs.latest);
+    let Totals {
+        mut tally,
+        metrics: summaries,
+        rows,
+    } = runs.totals;
+    tally.take_times(&mut times);
+    let within_run = (simulator.single)
+        .then(|| within_run(&metrics, combined.first, &mut tally))
+        .flatten();
+    let sample = Sample::new(&metrics, &tally, move |at| summaries[at]);
     let slo = objectives::records(simulator.model, &sample, stopped.is_none());
     let records = (0..metrics.len()).map(|at| sample.record(at)).collect();
     if stopped.is_none() && warnings.is_empty() {
@@ -232,7 +213,7 @@ fn record(
             warnings.extend(too_short(simulator.model, within_run.as_ref(), &metrics));
         }
     }
-    let entries = |key| combined.entries(kind(key), &metrics);
+    let entries = |key| combined.entries(kind(key), &rows, &metrics);
     let by_name = |key| entries(key).collect();
     let in_order = |key| entries(key).map(|(_, entry)| entry);
     let orders = in_order("orders").next();
@@ -240,11 +221,11 @@ fn record(
         assumptions: None,
         model: simulator.model.name.clone(),
         seed: simulator.options.seed_for(simulator.model),
-        replications: replications.len() as u32,
-        simulated_s: reached.as_secs_f64(),
+        replications: runs.count,
+        simulated_s: runs.reached.as_secs_f64(),
         warmup_s: combined.warmup.as_secs_f64(),
-        events,
-        fingerprint,
+        events: runs.events,
+        fingerprint: fingerprint(runs.fingerprint.into_iter()),
         stopped,
         warnings,
         slo,
@@ -264,7 +245,7 @@ fn record(
         queues: by_name("queues"),
         queue_workloads: by_name("queue_workloads"),
         metrics,
-        violations,
+        violations: runs.violations,
         series,
         topology: topology(simulator.model),
         causes,

@@ -1,3 +1,4 @@
+use super::ended::shown_time;
 use super::*;
 use crate::record::Estimate;
 use crate::{testing, to_json};

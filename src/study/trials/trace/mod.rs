@@ -175,6 +175,10 @@ impl Observer for Listener<'_> {
         self.ticker.tick(now)
     }
 
+    fn should_stop(&mut self) -> bool {
+        self.ticker.should_stop()
+    }
+
     fn span(&mut self, now: Instant, fact: SpanFact) {
         (self.observe)(now, fact);
     }

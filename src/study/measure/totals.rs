@@ -1,0 +1,116 @@
+//! The sums and means of a run's replications so far, so that these need not be kept.
+//!
+//! Replications are added in their order, whichever thread ran them, so that floating-point sums have the same bytes.
+
+use crate::measure::figures::{Aggregation, ComponentKind, ModelParts, Row, kinds};
+use crate::measure::metrics::Metric;
+use crate::measure::observed::Observed;
+use crate::measure::sample::Tally;
+use model::Model;
+use stats::Summary;
+use std::collections::BTreeMap;
+
+pub(crate) struct Totals {
+    pub(crate) tally: Tally,
+    /// By metric.
+    pub(crate) metrics: Vec<Summary>,
+    pub(crate) rows: RowTotals,
+}
+
+/// By the key of a kind and the number of a component, and then in the order of the kind's rows.
+#[derive(Default)]
+pub(crate) struct RowTotals(BTreeMap<(&'static str, usize), Vec<Total>>);
+
+/// One row of one component.
+#[derive(Clone, Copy)]
+pub(crate) enum Total {
+    /// It is neither summed nor averaged, or the component lacks it.
+    Unused,
+    /// `None` if no replication has a value.
+    Sum(Option<u64>),
+    Mean(Summary),
+}
+
+impl Totals {
+    pub(crate) fn new(model: &Model) -> Self {
+        Self {
+            tally: Tally::new(model),
+            metrics: Vec::new(),
+            rows: RowTotals::default(),
+        }
+    }
+
+    /// Adds the next replications. The metrics must be the same each time.
+    pub(crate) fn add(
+        &mut self,
+        parts: &ModelParts<'_>,
+        metrics: &[Metric],
+        replications: &[Observed],
+    ) {
+        self.tally.count(parts.model, metrics, replications);
+        self.metrics.resize(metrics.len(), Summary::new());
+        for (summary, metric) in self.metrics.iter_mut().zip(metrics) {
+            for value in replications.iter().filter_map(|one| metric.value(one)) {
+                summary.add(value);
+            }
+        }
+        for kind in kinds() {
+            for (number, _) in kind.subjects(parts) {
+                let empty = || {
+                    kind.rows
+                        .iter()
+                        .map(|row| Total::empty(row, parts, number))
+                        .collect()
+                };
+                let totals = self.rows.0.entry((kind.key, number)).or_insert_with(empty);
+                for (total, row) in totals.iter_mut().zip(&kind.rows) {
+                    total.add(row, number, replications);
+                }
+            }
+        }
+    }
+}
+
+impl RowTotals {
+    /// Each row of a component with its total.
+    pub(crate) fn of(
+        &self,
+        kind: &'static ComponentKind,
+        number: usize,
+    ) -> impl Iterator<Item = (&'static Row, Total)> {
+        kind.rows
+            .iter()
+            .zip(self.0[&(kind.key, number)].iter().copied())
+    }
+}
+
+impl Total {
+    fn empty(row: &Row, parts: &ModelParts<'_>, number: usize) -> Self {
+        match row.aggregation {
+            Aggregation::OneKind => Self::Sum(None),
+            Aggregation::Sum if row.applies_to(parts, number) => Self::Sum(None),
+            Aggregation::Mean if row.applies_to(parts, number) => Self::Mean(Summary::new()),
+            _ => Self::Unused,
+        }
+    }
+
+    fn add(&mut self, row: &Row, number: usize, replications: &[Observed]) {
+        match self {
+            Self::Unused => {}
+            Self::Sum(sum) => {
+                for count in replications.iter().filter_map(|one| row.value(one, number)) {
+                    *sum.get_or_insert(0) += count as u64;
+                }
+            }
+            Self::Mean(summary) => {
+                let divisor = row.divisor();
+                for value in replications
+                    .iter()
+                    .filter_map(|one| row.metric(one, number))
+                {
+                    summary.add(value / divisor);
+                }
+            }
+        }
+    }
+}
