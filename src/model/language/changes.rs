@@ -296,7 +296,7 @@ pub(crate) fn revisions(
                     options: cx.options.clone(),
                     ..model.clone()
                 };
-                endless_calls::check(&whole, cx);
+                endless_calls::check(&whole, &changed, cx);
                 let mut services = whole.services;
                 model
                     .options

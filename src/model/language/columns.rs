@@ -5,7 +5,14 @@ use crate::language::shape::words;
 use crate::series::{Cells, ColumnError, Decimal};
 use crate::syntax::files::MAX_CSV;
 use crate::syntax::problem::Problem;
+use crate::syntax::text::NotText;
 use crate::syntax::tree::truncated;
+
+const NOT_QUOTED: &str = "errors do not quote a file outside of the model's folder; copy it into that folder to see the details";
+
+fn is_not_text(error: &std::io::Error) -> bool {
+    error.get_ref().is_some_and(|why| why.is::<NotText>())
+}
 
 /// A column of a file, as a model names it.
 pub(crate) struct Column<'a> {
@@ -30,6 +37,12 @@ impl Column<'_> {
                 cx.problem(file.span, format!("the file is larger than {most} MiB"));
                 return None;
             }
+            // The message for a wrong encoding quotes its line.
+            Err(error) if is_not_text(&error) && !cx.files.may_quote(file) => {
+                cx.problem(file.span, "the file is not text")
+                    .help(NOT_QUOTED);
+                return None;
+            }
             Err(error) => {
                 let shown = truncated(file).into_owned();
                 let missing = error.kind() == std::io::ErrorKind::NotFound;
@@ -40,8 +53,22 @@ impl Column<'_> {
                 return None;
             }
         };
-        match Cells::find(&text, self.name, self.decimal).and_then(|cells| values(&cells)) {
+        let read = Cells::find(&text, self.name, self.decimal).and_then(|cells| {
+            cx.files.note_column(file, cells.used());
+            values(&cells)
+        });
+        match read {
             Ok(values) => Some(values),
+            Err(error) if !cx.files.may_quote(file) => {
+                let message = match error.line {
+                    Some(line) => {
+                        format!("line {line} of the file has no valid value in this column")
+                    }
+                    None => "this column is missing in the file, or cannot be read".to_owned(),
+                };
+                cx.problem(self.name.span, message).help(NOT_QUOTED);
+                None
+            }
             Err(error) => {
                 let at = if error.of_file {
                     file.span

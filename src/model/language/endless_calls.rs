@@ -1,14 +1,71 @@
-//! Calls that never end: endpoints that call each other in a cycle, without a `choose`, a `fail` or the
-//! timeout of a `try` that leaves it.
+//! Work that never ends: endpoints that lead back to themselves through calls, fallbacks or messages, without a `choose`, a
+//! `fail` or the timeout of a `try` that leaves the cycle.
 
 use crate::language::reader::Reader;
 use crate::language::transactions;
-use crate::types::actions::{Action, handler_actions};
-use crate::types::calls::{CallKind, Caller, sites_of};
-use crate::types::{Distribution, Model, Target};
+use crate::syntax::problem::Span;
+use crate::syntax::set::{find, value_at};
+use crate::syntax::tree::Node;
+use crate::types::actions::{Action, actions, handler_actions};
+use crate::types::calls::{CallKind, CallSite, Caller, sites_of};
+use crate::types::{Distribution, Model, PolicyId, Target};
 use clock::Duration;
 use policy::Outcome;
-use policy::config::{Extended, LayerConfig};
+use policy::config::{FallbackConfig, LayerConfig};
+
+/// What a search for cycles follows. Each includes those before it.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Followed {
+    /// Calls, and the fallbacks of those that fail by themselves.
+    Calls,
+    /// Messages to their consumers.
+    Messages,
+    /// All fallbacks, as in an outage of what they replace.
+    Fallbacks,
+}
+
+/// The calls of a cycle that nothing leaves. Each is made by the target of the one before it.
+pub(crate) struct Cycle(Vec<CallSite>);
+
+impl Cycle {
+    /// `api.get → fallback → api.get`
+    pub(crate) fn names(&self, model: &Model) -> String {
+        let mut names = vec![model.target_name(self.last().target)];
+        for call in &self.0 {
+            let queue = call.kind.queue().map(|id| &model.queues[id].name);
+            names.extend(queue.map(|name| format!("queue {name}")));
+            names.extend((call.kind == CallKind::Fallback).then(|| "fallback".to_owned()));
+            names.push(model.target_name(call.target));
+        }
+        names.join(" → ")
+    }
+
+    /// The call that closes it.
+    pub(crate) fn last(&self) -> &CallSite {
+        &self.0[self.0.len() - 1]
+    }
+
+    pub(crate) fn has_fallback(&self) -> bool {
+        self.0.iter().any(|call| call.kind == CallKind::Fallback)
+    }
+
+    fn has_queue(&self) -> bool {
+        self.0.iter().any(|call| call.kind.queue().is_some())
+    }
+
+    /// Whether a round may take time. Messages that circle in this way are a job that repeats itself, and can be simulated.
+    fn takes_time(&self, model: &Model) -> bool {
+        let is_work = |step: &Action<'_>| match step {
+            Action::Compute(time) | Action::Wait(time) | Action::Pause(time) => {
+                time.mean_ns() > 0.0
+            }
+            Action::Call { target, .. } => self.0.iter().all(|call| call.target != *target),
+            Action::Transaction { .. } | Action::Replicate(_) => true,
+            _ => false,
+        };
+        (self.0.iter()).any(|call| Action::any(&actions(model, call.target), &is_work))
+    }
+}
 
 /// Whether a handler, or a part of one, can succeed and can fail. If neither, it never ends.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -46,66 +103,95 @@ impl Termination {
     }
 }
 
-/// Reports every cycle of calls that nothing leaves. The model has the services that were read last.
-pub(crate) fn check(model: &Model, cx: &mut Reader<'_>) {
-    let ends = fixpoint(model);
-    let stuck = |target: Target| !ends[target.service][target.endpoint].can_end();
-    let mut seen: Vec<Target> = Vec::new();
-    for (service, endpoints) in model.services.iter().enumerate() {
-        for endpoint in 0..endpoints.endpoints.len() {
-            let start = Target { service, endpoint };
-            if !stuck(start) || seen.contains(&start) {
-                continue;
-            }
-            // Every stuck endpoint calls a stuck one, so following them leads into a cycle.
-            let mut path: Vec<(Target, usize)> = Vec::new();
-            let mut at = start;
-            loop {
-                if let Some(begin) = path.iter().position(|(target, _)| *target == at) {
-                    report(model, &path[begin..], cx);
-                    break;
-                }
-                if seen.contains(&at) {
-                    break;
-                }
-                seen.push(at);
-                let mut calls = sites_of(model, None, Caller::Endpoint(at), None);
-                // Only these name their target in the handler, and so have a span.
-                calls.retain(|call| call.kind != CallKind::Fallback && call.kind.queue().is_none());
-                let Some(call) = calls.iter().position(|call| stuck(call.target)) else {
-                    break;
-                };
-                path.push((at, call));
-                at = calls[call].target;
-            }
-        }
+/// Reports every cycle that no run could finish. The model has the services that were read last, from this tree.
+pub(crate) fn check(model: &Model, tree: &Node, cx: &mut Reader<'_>) {
+    let mut found = cycles(model, Followed::Calls);
+    if found.is_empty() && !model.queues.is_empty() {
+        found = cycles(model, Followed::Messages);
+        found.retain(|cycle| !cycle.takes_time(model));
+    }
+    for cycle in found {
+        let what = if cycle.has_queue() { "message" } else { "call" };
+        let message = format!("this {what} never ends: {}", cycle.names(model));
+        cx.problem(span_of(cycle.last(), model, tree), message)
+            .help("add a `choose` or a `fail` that ends the cycle");
     }
 }
 
-fn report(model: &Model, cycle: &[(Target, usize)], cx: &mut Reader<'_>) {
-    let (target, call) = cycle[cycle.len() - 1];
-    let mut names: Vec<_> = cycle
+/// The place of a call, or of the nearest step around it: equal branches of a `parallel` are written only once.
+fn span_of(call: &CallSite, model: &Model, tree: &Node) -> Span {
+    let mut path = &*call.path;
+    let handler = call.caller.path(model);
+    let value = ["call", "publish"]
         .iter()
-        .map(|(target, _)| model.target_name(*target))
-        .collect();
-    names.push(model.target_name(cycle[0].0));
-    let at = cx.call_spans[&target][call];
-    cx.problem(at, format!("this call never ends: {}", names.join(" → ")))
-        .help("add a `choose` or a `fail` that ends the cycle");
+        .find_map(|key| value_at(tree, &format!("{path}.{key}")));
+    let mut found = value.map(|node| node.span);
+    while found.is_none() && path.len() >= handler.len() {
+        found = find(tree, path);
+        path = path.rsplit_once('.').map_or("", |(outer, _)| outer);
+    }
+    found.unwrap_or(Span::START)
+}
+
+/// All cycles that nothing leaves, each once.
+pub(crate) fn cycles(model: &Model, followed: Followed) -> Vec<Cycle> {
+    let ends = fixpoint(model, followed);
+    let stuck = |target: Target| !ends.of(target).can_end();
+    let is_followed = |call: &CallSite| match call.kind {
+        CallKind::Delivery(_) => followed >= Followed::Messages,
+        CallKind::DeadLetter(_) => false,
+        _ => true,
+    };
+    let (mut seen, mut cycles) = (Vec::new(), Vec::new());
+    for (service, endpoints) in model.services.iter().enumerate() {
+        for endpoint in 0..endpoints.endpoints.len() {
+            // Every stuck endpoint calls a stuck one, so following them leads into a cycle.
+            let (mut at, mut path) = (Target { service, endpoint }, Vec::new());
+            while stuck(at) && !seen.contains(&at) {
+                seen.push(at);
+                let mut calls = sites_of(model, None, Caller::Endpoint(at), None).into_iter();
+                let Some(call) = calls.find(|call| is_followed(call) && stuck(call.target)) else {
+                    path.clear();
+                    break;
+                };
+                at = call.target;
+                path.push(call);
+            }
+            let begin = (path.iter()).position(|call| call.caller == Caller::Endpoint(at));
+            cycles.extend(begin.map(|begin| Cycle(path.split_off(begin))));
+        }
+    }
+    cycles
+}
+
+/// How each endpoint can end, as far as that is known.
+struct Ends {
+    followed: Followed,
+    by_service: Vec<Vec<Termination>>,
+}
+
+impl Ends {
+    fn of(&self, target: Target) -> Termination {
+        self.by_service[target.service][target.endpoint]
+    }
 }
 
 /// Which endpoints can terminate, as a fixed point.
-fn fixpoint(model: &Model) -> Vec<Vec<Termination>> {
+fn fixpoint(model: &Model, followed: Followed) -> Ends {
     let services = model.services.iter().zip(&model.options.services);
     let handlers = Vec::from_iter(services.map(|(service, options)| {
         let endpoints = 0..service.endpoints.len();
         Vec::from_iter(endpoints.map(|endpoint| handler_actions(service, options, endpoint)))
     }));
-    let mut ends: Vec<Vec<Termination>> = model
+    let by_service = model
         .services
         .iter()
         .map(|service| vec![Termination::NEVER; service.endpoints.len()])
         .collect();
+    let mut ends = Ends {
+        followed,
+        by_service,
+    };
     // Alternate the direction: a chain of calls in either order of the file then takes two rounds.
     let mut order: Vec<usize> = (0..model.services.len()).rev().collect();
     loop {
@@ -113,8 +199,8 @@ fn fixpoint(model: &Model) -> Vec<Vec<Termination>> {
         for &index in &order {
             for (number, steps) in handlers[index].iter().enumerate() {
                 let (now, _) = sequence(steps, model, &ends);
-                changed |= ends[index][number] != now;
-                ends[index][number] = now;
+                changed |= ends.by_service[index][number] != now;
+                ends.by_service[index][number] = now;
             }
         }
         if !changed {
@@ -128,7 +214,7 @@ fn fixpoint(model: &Model) -> Vec<Vec<Termination>> {
 /// at an idle instance, and infinite where it is not known.
 type Course = (Termination, f64);
 
-fn sequence(steps: &[Action<'_>], model: &Model, ends: &[Vec<Termination>]) -> Course {
+fn sequence(steps: &[Action<'_>], model: &Model, ends: &Ends) -> Course {
     let (mut fails, mut time_ns) = (false, 0.0);
     for step in steps {
         let inner = step.inner().into_iter();
@@ -144,12 +230,7 @@ fn sequence(steps: &[Action<'_>], model: &Model, ends: &[Vec<Termination>]) -> C
 }
 
 /// `inner` has the courses of [`Action::inner`].
-fn of_step(
-    step: &Action<'_>,
-    inner: &[Course],
-    model: &Model,
-    ends: &[Vec<Termination>],
-) -> Termination {
+fn of_step(step: &Action<'_>, inner: &[Course], model: &Model, ends: &Ends) -> Termination {
     let parts = || inner.iter().map(|(termination, _)| *termination);
     match step {
         Action::Compute(_)
@@ -162,8 +243,19 @@ fn of_step(
         | Action::Read { .. }
         | Action::Replicate(_)
         | Action::Repeat { times: 0, .. } => Termination::SUCCEEDS,
-        // The queue answers, or the producer's timeout ends the step.
-        Action::Publish(_) => Termination::SUCCEEDS.or_fails_if(true),
+        Action::Publish(queue) => {
+            let mut consumers = model
+                .queues
+                .iter()
+                .skip(*queue)
+                .take(1)
+                .flat_map(|it| &it.consumers);
+            if ends.followed >= Followed::Messages && !consumers.all(|it| ends.of(*it).can_end()) {
+                return Termination::NEVER;
+            }
+            // The queue answers, or the producer's timeout ends the step.
+            Termination::SUCCEEDS.or_fails_if(true)
+        }
         // The lookup may hit, and the variable may be 0.
         Action::Cache { .. } | Action::Per { .. } => {
             parts().fold(Termination::SUCCEEDS, Termination::or)
@@ -179,21 +271,14 @@ fn of_step(
             optional,
             ..
         } => {
-            let callee = ends[target.service][target.endpoint];
-            // A handler that fails is an error for its caller.
-            let layers = model.layers(*policy);
-            let falls_back = |layer: &Extended<LayerConfig>| match &layer.config {
-                LayerConfig::Fallback(fallback) => fallback.on.contains(Outcome::Error),
-                _ => false,
-            };
-            let replaced = *optional || layers.iter().any(falls_back);
-            // A custom layer may turn a failure into a success.
-            let may_replace = layers
-                .iter()
-                .any(|layer| matches!(layer.config, LayerConfig::Custom(_)));
+            let call = of_calls(
+                &model.with_fallbacks_of(&model.policies, *target, *policy),
+                model,
+                ends,
+            );
             Termination {
-                succeeds: callee.succeeds || callee.fails && (replaced || may_replace),
-                fails: callee.fails && !replaced,
+                succeeds: call.succeeds || call.fails && *optional,
+                fails: call.fails && !*optional,
             }
         }
         Action::Parallel { require, .. } => {
@@ -232,17 +317,52 @@ fn of_step(
             Termination { fails, ..tried }.or(fallback)
         }
         Action::Transaction { transaction, .. } => {
-            let ends_of = |target: Target| ends[target.service][target.endpoint];
             // A timeout ends the transaction, but not the work of its participants.
-            if !transactions::targets(transaction).all(|target| ends_of(target).can_end()) {
+            if !transactions::targets(transaction).all(|target| ends.of(target).can_end()) {
                 return Termination::NEVER;
             }
             let mut parts = transaction.participants.iter();
             Termination {
-                succeeds: parts.all(|part| ends_of(part.work).succeeds),
+                succeeds: parts.all(|part| ends.of(part.work).succeeds),
                 fails: true,
             }
         }
+    }
+}
+
+/// How a call ends with its policy. The `calls` after the first are those of its fallbacks.
+fn of_calls(calls: &[(Target, Option<PolicyId>)], model: &Model, ends: &Ends) -> Termination {
+    let [(target, policy), fallbacks @ ..] = calls else {
+        return Termination::SUCCEEDS;
+    };
+    let callee = ends.of(*target);
+    let layers = || model.layers(*policy).iter().map(|layer| &layer.config);
+    let is_outage = ends.followed == Followed::Fallbacks && !fallbacks.is_empty();
+    if is_outage && callee.can_end() {
+        return of_calls(fallbacks, model, ends);
+    }
+    if !callee.fails {
+        return callee;
+    }
+    // A custom layer may turn a failure into a success.
+    let succeeds = callee.succeeds || layers().any(|it| matches!(it, LayerConfig::Custom(_)));
+    let fallback = layers().find_map(|layer| match layer {
+        // A handler that fails is an error for its caller, unless it names another outcome.
+        LayerConfig::Fallback(fallback) => {
+            Some(fallback).filter(|it| it.on.contains(Outcome::Error))
+        }
+        _ => None,
+    });
+    let instead = match fallback {
+        Some(fallback) if *fallback == FallbackConfig::default() => {
+            of_calls(fallbacks, model, ends)
+        }
+        Some(_) => Termination::SUCCEEDS,
+        None => Termination::NEVER.or_fails_if(true),
+    };
+    Termination {
+        succeeds: succeeds || instead.succeeds,
+        ..instead
     }
 }
 
@@ -255,7 +375,11 @@ fn longest_ns(step: &Action<'_>, inner: &[Course], termination: Termination) -> 
             Distribution::Uniform { high, .. } => *high,
             _ => f64::INFINITY,
         },
-        Action::Call { .. } | Action::Transaction { .. } if !termination.can_end() => 0.0,
+        Action::Call { .. } | Action::Transaction { .. } | Action::Publish(_)
+            if !termination.can_end() =>
+        {
+            0.0
+        }
         Action::Call { .. }
         | Action::Transaction { .. }
         | Action::Publish(_)

@@ -14,7 +14,7 @@ mod config;
 mod deployments;
 mod distribution;
 pub(crate) mod doubts;
-mod endless_calls;
+pub(crate) mod endless_calls;
 mod events;
 mod failure_rates;
 mod faults;

@@ -167,7 +167,7 @@ pub(crate) fn read(tree: &Node, file_stem: &str, cx: &mut Reader<'_>) -> Option<
         options: cx.options.clone(),
     };
     if cx.problems.is_empty() {
-        endless_calls::check(&model, cx);
+        endless_calls::check(&model, tree, cx);
         changes::revisions(tree, &mut model, &pushes, &versions, read_changed, cx);
         cx.is_revision = false;
         queues::prefetch_for_later_workers(&mut model, tree);

@@ -3,6 +3,7 @@
 use crate::language::file::{Ends, drop_extensions, read_tree, read_with};
 use crate::language::root;
 use crate::language::variants::{Scenario, read_each, read_scenarios};
+use crate::series::UsedColumn;
 use crate::syntax::files::{Files, Folder, MAX_FILE};
 use crate::syntax::report::Report;
 use crate::syntax::set::{self, Set};
@@ -11,6 +12,7 @@ use crate::syntax::tree::Node;
 use crate::syntax::yaml;
 use crate::types::{Loaded, Model};
 use policy::custom::Registry;
+use std::collections::BTreeSet;
 use std::fmt;
 use std::io;
 use std::path::Path;
@@ -46,6 +48,7 @@ impl Template {
             folder: Folder::containing(path),
             given: Given(Box::new(|_| None)),
             texts: Mutex::default(),
+            columns: Mutex::default(),
         };
         let mut problems = Vec::new();
         let fits = text.len() as u64 <= MAX_FILE;
@@ -122,6 +125,12 @@ impl Template {
         read_tree(self.tree.clone(), sources, &self.name, sets, ends, cx)
     }
 
+    /// The columns that its models and scenarios have read so far, each with the path of its file as that is written.
+    pub fn used_columns(&self) -> BTreeSet<(String, UsedColumn)> {
+        let columns = self.files.columns.lock();
+        columns.unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
     /// The scenarios of a model that [`loaded`](Self::loaded) has made.
     ///
     /// # Errors
@@ -153,6 +162,7 @@ struct CachedFiles {
     folder: Folder,
     given: Given,
     texts: Mutex<Vec<(String, String)>>,
+    columns: Mutex<BTreeSet<(String, UsedColumn)>>,
 }
 
 /// Files that are not read from disk.
@@ -176,6 +186,15 @@ impl Files for CachedFiles {
         let text = given.unwrap_or_else(|| self.folder.read(path))?;
         texts.push((path.to_owned(), text.clone()));
         Ok(text)
+    }
+
+    fn may_quote(&self, path: &str) -> bool {
+        self.folder.may_quote(path)
+    }
+
+    fn note_column(&self, path: &str, column: UsedColumn) {
+        let mut columns = self.columns.lock().unwrap_or_else(PoisonError::into_inner);
+        columns.insert((path.to_owned(), column));
     }
 }
 

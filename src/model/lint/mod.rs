@@ -12,6 +12,7 @@ mod balancing;
 mod breakers;
 mod consumers;
 mod discovery;
+mod endless;
 mod flow;
 mod format;
 mod graph;
@@ -165,7 +166,7 @@ fn of_graph(loaded: &Loaded, graph: &Graph<'_>) -> Vec<Diagnostic> {
 
 /// Those of the warnings that a run has to repeat, because its figures would answer another question than the one
 /// that was asked: faults, deployments, recordings and priorities without effect, instances without a node, and presets
-/// that differ from their software in this run.
+/// that differ from their software in this run. So are those of a run that hardly ends.
 pub fn lint_effects(loaded: &Loaded) -> Vec<Diagnostic> {
     let mut warnings = Warnings::new(&loaded.sources);
     without_effect(&Graph::new(&loaded.model), &mut warnings);
@@ -187,4 +188,6 @@ fn without_effect(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     unused_changes::replays(graph, out);
     unused_changes::corrupt_without_writes(graph, out);
     presets::check(graph, out);
+    endless::work(graph, out);
+    endless::events(graph, out);
 }

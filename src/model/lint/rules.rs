@@ -221,6 +221,15 @@ rules! {
     STARTUP_CYCLE:
         "Services need each other to start, so none can start once all are down",
         "start without one of these calls, or make it `optional: true`";
+    FALLBACK_CYCLE:
+        "A `fallback` leads back to its own caller, so in an outage its calls never end",
+        "fall back to an endpoint that does not have this fallback";
+    MESSAGE_CYCLE:
+        "A consumer always publishes another message for itself, so the work of a request never ends",
+        "put the `publish` into a `choose`; for a job that repeats, use a workload";
+    TOO_MANY_EVENTS:
+        "A workload or a timer causes billions of events, so a run takes very long",
+        "check the unit of its rate or interval, or shorten `run.duration`";
     NEVER_EJECTS:
         "Callers never eject a failing instance, because a single one is more than `max_ejection`",
         "set `always_eject_one: true`, or raise `max_ejection`";

@@ -6,6 +6,7 @@ use super::header::{self, ColumnPosition};
 use super::number::{Decimal, DecimalEvidence, split, unit};
 use super::rows::{NO_SEPARATOR, Sheet};
 use super::total::LastRow;
+use super::used::UsedColumn;
 use crate::syntax::tree::truncated;
 
 /// The cells of a column that was found.
@@ -31,6 +32,14 @@ impl<'t> Cells<'t> {
             position,
             given,
         })
+    }
+
+    pub(crate) fn used(&self) -> UsedColumn {
+        UsedColumn {
+            separator: self.sheet.separator,
+            index: self.position.index,
+            first: self.position.first,
+        }
     }
 
     /// The decimal sign of its numbers.
@@ -65,7 +74,11 @@ impl<'t> Cells<'t> {
             rows.next().map_err(ColumnError::no_csv)?;
         }
         while let Some((line, row)) = rows.next().map_err(ColumnError::no_csv)? {
-            each(line, row.get(self.position.index).unwrap_or(""), row)?;
+            let cell = row.get(self.position.index).unwrap_or("");
+            each(line, cell, row).map_err(|error| ColumnError {
+                line: Some(line),
+                ..error
+            })?;
         }
         Ok(())
     }

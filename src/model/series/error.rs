@@ -10,6 +10,8 @@ pub(super) const FIX_OR_REMOVE: &str = "correct the line, or remove it from the 
 pub(crate) struct ColumnError {
     /// Whether it is about the file as a whole, and not about the column.
     pub(crate) of_file: bool,
+    /// The line of the file, if one cell is at fault.
+    pub(crate) line: Option<u64>,
     pub(crate) message: String,
     pub(crate) help: Option<String>,
 }
@@ -18,6 +20,7 @@ impl ColumnError {
     pub(super) fn of_file(message: impl Into<String>) -> Self {
         Self {
             of_file: true,
+            line: None,
             message: message.into(),
             help: None,
         }
@@ -26,6 +29,7 @@ impl ColumnError {
     pub(super) fn of_column(message: impl Into<String>, help: impl Into<String>) -> Self {
         Self {
             of_file: false,
+            line: None,
             message: message.into(),
             help: Some(help.into()),
         }

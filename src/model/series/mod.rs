@@ -13,6 +13,7 @@ mod number;
 mod rows;
 mod time;
 mod total;
+mod used;
 mod values;
 
 pub(crate) use cells::Cells;
@@ -22,4 +23,5 @@ pub use export::CsvColumns;
 pub(crate) use number::Decimal;
 pub use rows::csv_rows;
 pub(crate) use time::parse_start_time;
+pub use used::{UsedColumn, only_columns};
 pub(crate) use values::Recording;

@@ -1,8 +1,9 @@
 //! The files that a model is read from: its own, and those that it names.
 
+use crate::series::UsedColumn;
 use crate::syntax::text;
 use std::io::{self, Read};
-use std::path::{Path, PathBuf};
+use std::path::{Component, Path, PathBuf};
 
 /// The largest model file, in bytes.
 pub(crate) const MAX_FILE: u64 = 8 << 20;
@@ -16,6 +17,14 @@ pub trait Files {
     /// # Errors
     /// When the file cannot be read, or is not a text.
     fn read(&self, path: &str) -> io::Result<String>;
+
+    /// Whether an error may quote the file. A model may come from anyone, so it must not show a file outside of its folder.
+    fn may_quote(&self, _path: &str) -> bool {
+        true
+    }
+
+    /// Is told of each column that the model reads.
+    fn note_column(&self, _path: &str, _column: UsedColumn) {}
 }
 
 /// No files: every one is missing.
@@ -46,6 +55,20 @@ impl Files for Folder {
     fn read(&self, path: &str) -> io::Result<String> {
         read_limited(&self.join(path), MAX_CSV as u64)
     }
+
+    fn may_quote(&self, path: &str) -> bool {
+        is_within(&self.join(path), &self.0)
+    }
+}
+
+/// Whether a file is in a folder or below it, after all symbolic links. One that is not on disk is judged by its path.
+pub fn is_within(file: &Path, folder: &Path) -> bool {
+    let real = |path: &Path| Path::new(".").join(path).canonicalize();
+    if let (Ok(file), Ok(folder)) = (real(file), real(folder)) {
+        return file.starts_with(folder);
+    }
+    let is_plain = |part| matches!(part, Component::Normal(_) | Component::CurDir);
+    (file.strip_prefix(folder)).is_ok_and(|rest| rest.components().all(is_plain))
 }
 
 /// Reads a text file of at most this many bytes.

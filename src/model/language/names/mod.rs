@@ -105,7 +105,6 @@ impl Names {
 
     /// The endpoint that `SERVICE.ENDPOINT` names.
     pub(crate) fn target(&self, word: &Spanned<String>, cx: &mut Reader<'_>) -> Option<Target> {
-        cx.target_spans.push(word.span);
         let (name, endpoint) = word.split_once('.').unwrap_or((word, ""));
         let service = self.service_at(name, word.span, cx)?;
         let (_, endpoints) = self.services()[service].known.as_ref()?;

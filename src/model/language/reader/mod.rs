@@ -12,12 +12,11 @@ use crate::syntax::files::Files;
 use crate::syntax::problem::{Problem, Span};
 use crate::syntax::report::DiagnosticKind;
 use crate::syntax::tree::{Node, NodeKind};
-use crate::types::{Distribution, ModelOptions, ServiceOptions, StepOptions, Target};
+use crate::types::{Distribution, ModelOptions, ServiceOptions, StepOptions};
 pub(crate) use collections::{List, NamedMap, Nullable, ShortOrMap, WithKeySpans, is_name};
 pub(crate) use optional::{OptionalKey, Plain, apply_keys};
 use policy::custom::Registry;
 use serde_json::Value as Json;
-use std::collections::BTreeMap;
 use std::ops::Deref;
 
 /// Something that can be written in a model.
@@ -55,10 +54,6 @@ pub(crate) struct Reader<'a> {
     pub(crate) policy_spans: Vec<Distribution>,
     /// Where detectors watch how fast the error budget burns.
     pub(crate) burn_rates: Vec<Span>,
-    /// Where endpoints were named since the current handler began, in the order of the file.
-    pub(crate) target_spans: Vec<Span>,
-    /// The same for each handler that was read: the places of its calls.
-    pub(crate) call_spans: BTreeMap<Target, Vec<Span>>,
     /// Whether the model is read again, with changes that are made while it runs.
     pub(crate) is_revision: bool,
     /// The options of the service that is being read.
@@ -90,8 +85,6 @@ impl<'a> Reader<'a> {
             tables: Vec::new(),
             policy_spans: Vec::new(),
             burn_rates: Vec::new(),
-            target_spans: Vec::new(),
-            call_spans: BTreeMap::new(),
             is_revision: false,
             service: ServiceOptions::default(),
             step_options: Vec::new(),

@@ -53,9 +53,7 @@ use crate::language::services::replication::{ReplicationKey, resolve_replication
 use crate::language::services::standby::{leader_discovery, resolve_standby};
 use crate::language::shape::{choice, record, words};
 use crate::language::steps::{Step as StepShape, resolve_steps};
-use crate::types::{
-    Abandoned, Contention, Endpoint, Reschedule, Service, ServiceId, Target, Threading,
-};
+use crate::types::{Abandoned, Contention, Endpoint, Reschedule, Service, ServiceId, Threading};
 use policy::config::{Codel, Discipline};
 
 record! {
@@ -421,12 +419,11 @@ fn resolve_endpoints(
 ) -> Vec<Endpoint> {
     let mut endpoints = Vec::new();
     for (name, steps) in shapes.map_or_else(Vec::new, |all| all.value.0) {
-        cx.target_spans.clear();
         let steps = steps.map_or_else(Vec::new, |steps| resolve_steps(steps, service, names, cx));
-        let (name, endpoint) = (name.value, endpoints.len());
-        let spans = std::mem::take(&mut cx.target_spans);
-        cx.call_spans.insert(Target { service, endpoint }, spans);
-        endpoints.push(Endpoint { name, steps });
+        endpoints.push(Endpoint {
+            name: name.value,
+            steps,
+        });
     }
     endpoints
 }

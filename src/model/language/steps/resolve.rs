@@ -45,7 +45,7 @@ impl Handler<'_> {
 
     /// The branches as if each were written out.
     fn equal_branches(&self, equal: EqualBranches, cx: &mut Reader<'_>) -> Vec<Vec<ModelStep>> {
-        let (times, first) = (equal.times.0 as usize, cx.target_spans.len());
+        let times = equal.times.0 as usize;
         let (first_option, first_extension, counted) =
             (cx.step_options.len(), cx.extensions.len(), cx.steps);
         let steps = self.steps(equal.steps.value, cx);
@@ -63,8 +63,6 @@ impl Handler<'_> {
         cx.extensions.extend(extensions.repeat(times));
         let options = cx.step_options.split_off(first_option);
         cx.step_options.extend(vec![options; times].concat());
-        let calls = cx.target_spans.split_off(first);
-        cx.target_spans.extend(calls.repeat(times));
         vec![steps; times]
     }
 
@@ -99,7 +97,6 @@ impl Handler<'_> {
         count_steps(count, step.to_all.span, cx)?;
         cx.extensions
             .extend((0..count).map(|it| Some(Extension::ToInstance(it))));
-        cx.target_spans.extend((1..count).map(|_| step.call.span));
         Some(ModelStep::Parallel {
             branches: vec![vec![call]; count as usize],
             require: count,

@@ -8,6 +8,7 @@ mod calls;
 mod changes;
 mod connections;
 mod custom;
+mod cycles;
 mod distributions;
 mod files;
 mod lifecycle;
