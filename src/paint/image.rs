@@ -33,8 +33,13 @@ pub(crate) fn svg_of(drawing: &Canvas, title: &str, is_editable: bool) -> String
     svg
 }
 
+/// Whether a character is a control character, or another one that XML cannot contain.
+pub fn is_unprintable(letter: char) -> bool {
+    letter.is_control() || matches!(letter, '\u{FFFE}' | '\u{FFFF}')
+}
+
 fn escaped(text: &str) -> String {
-    let text = text.replace(char::is_control, "").replace('&', "&amp;");
+    let text = text.replace(is_unprintable, "").replace('&', "&amp;");
     text.replace('<', "&lt;").replace('>', "&gt;")
 }
 

@@ -8,6 +8,7 @@ use crate::media::document::{Document, WIDE};
 use crate::media::sparkline;
 use crate::style::Tone;
 use crate::units::{clock, joined, only_if, plural};
+use crate::words::shorten::clean;
 use itertools::{Itertools, chain};
 use std::collections::BTreeMap;
 use study::compare::Comparison;
@@ -263,7 +264,7 @@ impl<'a> OverTime<'a> {
         let width = self
             .settings
             .iter()
-            .map(|(name, _)| name.width())
+            .map(|(name, _)| clean(name).width())
             .max()
             .unwrap_or(0);
         let worst = if panel.title == "Goodput" {
@@ -274,6 +275,7 @@ impl<'a> OverTime<'a> {
         let columns = SPARKLINE_LETTERS.min(lines[0].len());
         doc.drawing(&WIDE, |page| {
             let mut line = |name: &str, text: String| {
+                let (name, text) = (clean(name), clean(&text));
                 page.line(
                     Tone::Plain,
                     0,

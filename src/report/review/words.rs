@@ -28,9 +28,8 @@ const FULL_UTILIZATION: f64 = 0.95;
 
 /// A slide has one font, so names lose their backquotes. What XML cannot contain becomes a space.
 pub(crate) fn plain(text: &str) -> String {
-    let is_invalid =
-        |letter: char| letter.is_control() || matches!(letter, '\u{FFFE}' | '\u{FFFF}');
-    text.replace('`', "").replace(is_invalid, " ")
+    text.replace('`', "")
+        .replace(paint::image::is_unprintable, " ")
 }
 
 /// `` `a`, `b` and `c` ``.

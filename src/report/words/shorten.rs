@@ -159,11 +159,10 @@ fn with_ends(name: &[char], from: usize, to: usize, width: usize, style: &Style)
     }
 }
 
-/// Removes control characters, so that a name can neither move the cursor nor change colours.
+/// Removes control characters, so that a name can neither move the cursor nor change colours, and what else XML
+/// cannot contain.
 pub(crate) fn clean(text: &str) -> String {
-    text.chars()
-        .map(|c| if c.is_control() { '?' } else { c })
-        .collect()
+    text.replace(paint::image::is_unprintable, "?")
 }
 
 /// A name in lines of about this width, broken between its words.

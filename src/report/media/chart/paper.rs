@@ -4,6 +4,7 @@
 use super::plot::{Axis, Color, Curve, CurveKind, Pattern, Plot};
 use super::slide::labels::{Area, fit, widest};
 use crate::words::shorten::broken;
+use crate::words::shorten::clean;
 use itertools::Itertools;
 use maud::{Markup, html};
 use paint::font::width;
@@ -133,8 +134,8 @@ impl Figure {
         let svg = html! {
             svg xmlns="http://www.w3.org/2000/svg" width={ (whole) "pt" } height={ (total) "pt" }
                 viewBox={ "0 0 " (whole) " " (total) } role="img" font-family="Helvetica, Arial, sans-serif" font-size=(TEXT_SIZE) {
-                title { (printable(&y.name)) }
-                desc { (printable(&self.panels[0].about)) }
+                title { (clean(&y.name)) }
+                desc { (clean(&self.panels[0].about)) }
                 rect width="100%" height="100%" fill="#fff" {}
                 @for (number, plot) in self.panels.iter().enumerate() {
                     @let layout = Layout { figure: self, plot, across, up, frame };
@@ -357,9 +358,4 @@ fn path(lines: &[Vec<Point>]) -> String {
 fn text((x, y): Point, anchor: &str, words: &str) -> Markup {
     let baseline = y + 0.35 * TEXT_SIZE;
     html! { text x=(format!("{x:.1}")) y=(format!("{baseline:.1}")) text-anchor=(anchor) { (words) } }
-}
-
-/// XML cannot contain control characters.
-fn printable(text: &str) -> String {
-    text.replace(char::is_control, "?")
 }
