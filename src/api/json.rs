@@ -77,6 +77,7 @@ questions! {
     Proof(ProofRequest),
     Review(ReviewRequest),
     Export(ExportRequest),
+    Tables(TablesRequest),
 }
 
 impl AnyResult {
@@ -148,6 +149,8 @@ enum Reply<R> {
 
 impl Project {
     /// Answers a message of [`message_schema`] with a reply of [`reply_schema`]. The project itself stays as it is.
+    ///
+    /// A message reads only within the folder of the project, and the files that its main file names already.
     pub fn ask_json(&self, message: &str, progress: &Progress) -> String {
         as_json(self.reply::<Request>(message, progress, Render::files))
     }
@@ -167,7 +170,7 @@ impl Project {
     ) -> Result<Reply<Q::Result>, Error> {
         let message: Message<Q> = serde_json::from_str(message)
             .map_err(|error| Error::input(format!("the message is not valid: {error}")))?;
-        let mut project = self.clone().with_sets(values(&message.set));
+        let mut project = self.fenced().with_sets(values(&message.set));
         project.file = message.main.unwrap_or(project.file);
         for (name, content) in message.files {
             let invalid = |error| Error::input(format!("`{name}` is not Base64: {error}"));

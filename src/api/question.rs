@@ -168,6 +168,17 @@ impl<R> Answer<R> {
         self.map_once(change)
     }
 
+    /// An answer like this one, with another result.
+    pub fn with_result<T>(&self, result: T) -> Answer<T> {
+        Answer {
+            result,
+            warnings: self.warnings.clone(),
+            stopped: self.stopped,
+            precise: self.precise,
+            violations: self.violations,
+        }
+    }
+
     fn map_once<T>(self, change: impl FnOnce(R) -> T) -> Answer<T> {
         Answer {
             result: change(self.result),

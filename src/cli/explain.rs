@@ -2,7 +2,7 @@
 
 use crate::args::{Assumptions, Changes, Output, Threads, input_file};
 use crate::exit::Exit;
-use crate::files::save;
+use crate::files::{folder_of, save};
 use crate::work;
 use api::{DiagnoseRequest, Render};
 use std::path::PathBuf;
@@ -100,7 +100,7 @@ pub(crate) fn explain(args: ExplainArgs) -> Result<Exit, Exit> {
         save(
             &answer.result,
             answer.result.files()?,
-            &out_dir,
+            &folder_of(&answer, &out_dir),
             output.format,
         )?;
     }

@@ -47,7 +47,13 @@ impl Output {
         let answer = work::answer(job, threads)?;
         print(&answer.result);
         if let Some(out_dir) = &out_dir {
-            save(&answer.result, answer.result.files()?, out_dir, self.format)?;
+            let out_dir = folder_of(&answer, out_dir);
+            save(
+                &answer.result,
+                answer.result.files()?,
+                &out_dir,
+                self.format,
+            )?;
         }
         Ok(answer)
     }
@@ -69,9 +75,9 @@ pub(crate) fn open<R: Saved>(
     destination: &Destination,
     out: Option<&Path>,
 ) -> Result<OutDir, Exit> {
-    if let Some(file) = out.filter(|out| out.is_file()) {
+    if let Some(file) = out.and_then(|out| out.ancestors().find(|it| it.is_file())) {
         let file = file.display();
-        return Err(Exit::Failed(format!(
+        return Err(Exit::bad_input(format!(
             "`{file}` is a file; choose a folder with `--out`"
         )));
     }
@@ -80,6 +86,15 @@ pub(crate) fn open<R: Saved>(
         messages::note(note);
     }
     Ok(out_dir)
+}
+
+/// The folder for the result of an answer. The user is told if that is not the planned one.
+pub(crate) fn folder_of<R>(answer: &Answer<R>, planned: &OutDir) -> OutDir {
+    let out_dir = answer.folder(planned);
+    if let Some(note) = &out_dir.note {
+        messages::note(note);
+    }
+    out_dir
 }
 
 /// Writes a result with its files. After a page it prints where they are.

@@ -7,9 +7,13 @@ use api::Project;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
+use study::internal::{keep_in_commands, plugin_flag};
+use study::shell_line;
 
 /// Those of this command line, which all its projects share.
 static PLUGINS: OnceLock<Vec<Arc<Plugin>>> = OnceLock::new();
+/// `--plugin-timeout`, unless it has its default.
+static TIMEOUT_FLAG: OnceLock<Option<String>> = OnceLock::new();
 
 const DEFAULT_TIMEOUT: Duration = Duration::from_secs(10);
 const MAX_TIMEOUT: Duration = Duration::from_hours(24);
@@ -53,7 +57,8 @@ impl Plugins {
             let thread_number = || rayon::current_thread_index().unwrap_or(0);
             Plugin::new(name, command, self.plugin_timeout, thread_number)
         };
-        study::internal::keep_in_commands(&self.words());
+        TIMEOUT_FLAG.get_or_init(|| self.timeout_flag());
+        keep_in_commands(flags_of_results);
         let plugins = PLUGINS.get_or_init(|| self.commands.iter().map(new).collect());
         project.with_registry(|known| {
             plugins
@@ -72,14 +77,34 @@ impl Plugins {
             .commands
             .iter()
             .map(|(name, command)| format!("--plugin={name}={command}"));
-        let timeout = format!(
-            "--plugin-timeout={}ms",
-            self.plugin_timeout.as_millis().max(1)
-        );
-        flags
-            .chain((self.plugin_timeout != DEFAULT_TIMEOUT).then_some(timeout))
-            .collect()
+        flags.chain(self.timeout_flag()).collect()
     }
+
+    fn timeout_flag(&self) -> Option<String> {
+        let ms = self.plugin_timeout.as_millis().max(1);
+        (self.plugin_timeout != DEFAULT_TIMEOUT).then(|| format!("--plugin-timeout={ms}ms"))
+    }
+}
+
+/// The flags as results have them: with the name and the version of each plugin, and without its command.
+fn flags_of_results() -> String {
+    let plugins = all().iter().map(|plugin| flag_of_results(plugin));
+    let flags = plugins.chain(TIMEOUT_FLAG.get().cloned().flatten());
+    flags.map(|flag| format!(" {flag}")).collect()
+}
+
+fn flag_of_results(plugin: &Plugin) -> String {
+    plugin_flag(plugin.name(), plugin.version())
+}
+
+/// A text for the terminal of the user who has typed the commands of the plugins, so that its commands can be copied.
+pub(crate) fn with_commands(text: &str) -> String {
+    // A plugin is started for its version, so only a text with such a flag may ask for that.
+    let plugins = all().iter().filter(|_| text.contains("--plugin="));
+    plugins.fold(text.to_owned(), |text, plugin| {
+        let typed = format!("--plugin={}={}", plugin.name(), plugin.command());
+        text.replace(&flag_of_results(plugin), &shell_line([&*typed]))
+    })
 }
 
 fn all() -> &'static [Arc<Plugin>] {

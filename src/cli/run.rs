@@ -2,7 +2,7 @@
 
 use crate::args::{Assumptions, Changes, Format, Output, Threads, input_file, number};
 use crate::exit::Exit;
-use crate::files::{save, save_and};
+use crate::files::{folder_of, save, save_and};
 use crate::program::program;
 use crate::{terminal, work};
 use api::{
@@ -118,6 +118,7 @@ pub(crate) fn run(args: RunArgs) -> Result<Exit, Exit> {
     let job = work::prepare(&project, request)?;
     let out_dir = args.output.open(&job)?;
     let answer = work::answer(job, args.threads.threads)?;
+    let out_dir = out_dir.map(|planned| folder_of(&answer, &planned));
     let record = answer.result.record();
     let folder = out_dir.as_ref().map(|out_dir| {
         let folder = out_dir.folder().display().to_string();

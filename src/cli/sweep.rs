@@ -3,7 +3,7 @@
 
 use crate::args::{Changes, Format, Threads, input_file, print_latex};
 use crate::exit::Exit;
-use crate::files::{open, save};
+use crate::files::{folder_of, open, save};
 use crate::host::Dask;
 use crate::messages::{note, warn};
 use crate::plugins::Plugins;
@@ -197,7 +197,7 @@ fn run_cells(
 /// Prints and saves the results of all cells.
 pub(crate) fn finish(
     answer: &Answer<SweepResult>,
-    out_dir: &OutDir,
+    planned: &OutDir,
     format: Format,
 ) -> Result<Exit, Exit> {
     let result = &answer.result;
@@ -206,7 +206,12 @@ pub(crate) fn finish(
         other => other.print(result),
     };
     let ((), files) = rayon::join(print, || result.files());
-    save(result, files?, out_dir, format)?;
+    let out_dir = folder_of(answer, planned);
+    if out_dir.folder() != planned.folder() {
+        // The planned folder keeps them too, so that the sweep resumes there.
+        result.keep_cells(out_dir.folder())?;
+    }
+    save(result, files?, &out_dir, format)?;
     Ok(Exit::after(answer))
 }
 

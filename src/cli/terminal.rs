@@ -34,7 +34,11 @@ pub(crate) fn error_style() -> (usize, bool) {
 /// Writes a page or a message to standard output. A closed pipe (`stormglass … | head`) is no error: the files and the
 /// exit code are still wanted. Other errors are reported [at the end](write_error).
 pub(crate) fn print(text: &str) {
-    write(&sanitized(text));
+    if io::stdout().is_terminal() {
+        write(&sanitized(&crate::plugins::with_commands(text)));
+    } else {
+        write(&sanitized(text));
+    }
 }
 
 /// Writes data for programs, unchanged.

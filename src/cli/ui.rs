@@ -39,7 +39,7 @@ pub(crate) fn ui(args: &UiArgs) -> Result<Exit, Exit> {
     terminal::print(&format!("{}\n", server.url()));
     terminal::eprint("Open this address in a browser. Press Ctrl-C to stop.\n");
     if !args.no_open {
-        open(&server.url());
+        open(&server.one_time_url());
     }
     server.run()
 }

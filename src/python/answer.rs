@@ -10,7 +10,7 @@ use std::sync::Arc;
 /// An answer of `api`.
 #[pyclass(frozen, module = "stormglass._native")]
 pub(crate) struct Answer {
-    result: Arc<AnyResult>,
+    answer: Arc<api::Answer<AnyResult>>,
     destination: Destination,
     /// As JSON.
     #[pyo3(get)]
@@ -24,11 +24,11 @@ pub(crate) struct Answer {
 impl Answer {
     pub(crate) fn new(answer: api::Answer<AnyResult>, destination: Destination) -> Self {
         Self {
-            result: Arc::new(answer.result),
             destination,
             warnings: serde_json::to_string(&answer.warnings).expect("plain data"),
             precise: answer.precise,
             violations: answer.violations,
+            answer: Arc::new(answer),
         }
     }
 
@@ -37,9 +37,9 @@ impl Answer {
         &self,
         make: impl FnOnce(&AnyResult) -> Result<T, Error> + Send + 'static,
     ) -> PyResult<Task> {
-        let result = Arc::clone(&self.result);
+        let answer = Arc::clone(&self.answer);
         Task::start(&Policies::default(), move |runner| {
-            runner.on(0, || make(&result))
+            runner.on(0, || make(&answer.result))
         })
     }
 }
@@ -47,7 +47,7 @@ impl Answer {
 #[pymethods]
 impl Answer {
     fn json(&self, py: Python<'_>) -> String {
-        let json = py.detach(|| serde_json::to_string(&*self.result));
+        let json = py.detach(|| serde_json::to_string(&self.answer.result));
         json.expect("the maps of results have names as keys")
     }
 
@@ -76,19 +76,16 @@ impl Answer {
     }
 
     fn save(&self, out: Option<PathBuf>) -> PyResult<Task> {
-        let to = self.destination.clone();
-        self.make(move |result| result.save(&to, out.as_deref()))
+        let (answer, to) = (Arc::clone(&self.answer), self.destination.clone());
+        self.make(move |_| answer.save(&to, out.as_deref()))
     }
 
     fn explain(&self) -> Option<Self> {
-        let AnyResult::Run(run) = &*self.result else {
+        let AnyResult::Run(run) = &self.answer.result else {
             return None;
         };
-        Some(Self {
-            result: Arc::new(AnyResult::Diagnose(api::DiagnoseResult::of_run(run).into())),
-            destination: Destination::default(),
-            warnings: self.warnings.clone(),
-            ..*self
-        })
+        let diagnosed = AnyResult::Diagnose(api::DiagnoseResult::of_run(run).into());
+        let answer = self.answer.with_result(diagnosed);
+        Some(Self::new(answer, Destination::default()))
     }
 }

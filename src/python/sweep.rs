@@ -65,7 +65,11 @@ impl Sweep {
             runner.on(threads, || {
                 let store = UntilFailure(&*it.store, &runner.session);
                 let answer = it.planned.run(|_| true, &store, &runner.progress)?;
-                let save = |to: &Arc<OutDir>| answer.result.save(answer.result.files()?, to);
+                let save = |to: &Arc<OutDir>| {
+                    answer
+                        .result
+                        .save(answer.result.files()?, &answer.folder(to))
+                };
                 let saved = it.out_dir.as_ref().map(save).transpose()?;
                 let answer = answer.map(|result| AnyResult::Sweep(result.into()));
                 let answer = Answer::new(answer, it.planned.destination());

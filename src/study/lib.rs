@@ -93,7 +93,7 @@ pub mod internal {
         growth::growth_rates,
         timeline::*,
     };
-    pub use crate::search::shell::{command_line, keep_in_commands, kept_flags};
+    pub use crate::search::shell::{command_line, keep_in_commands, kept_flags, plugin_flag};
     pub use crate::search::sweep::design::SweepDesign;
     pub use crate::search::sweep::differences::{CellDifference, baselines};
     pub use crate::search::sweep::effects::{Effects, MetricEffects, NoEffects};
@@ -194,4 +194,6 @@ pub mod folder {
     pub use crate::search::saved::*;
     #[cfg(feature = "files")]
     pub use crate::store::folder::*;
+    #[cfg(feature = "files")]
+    pub use crate::store::migration::migrated;
 }

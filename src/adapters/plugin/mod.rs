@@ -89,6 +89,11 @@ impl Plugin {
         self.version.get().map_or("", |(_, own)| own)
     }
 
+    /// The command that starts it, which may have secrets in it.
+    pub fn command(&self) -> &str {
+        &self.command
+    }
+
     /// Whether a model has named it.
     pub fn is_used(&self) -> bool {
         !locked(&self.checked).is_empty()

@@ -7,7 +7,7 @@ use crate::{Progress, Render, RunResult, Set, SweepResult};
 use serde::Serialize;
 use std::path::{Path, PathBuf};
 use study::explain::Explanation;
-use study::folder::{SavedResult, read, read_record, read_result, results};
+use study::folder::{SavedResult, migrated, read, read_record, read_result, results};
 use study::internal::SweepDesign;
 use study::sweep::{Cell, CellStore, Outline};
 use study::{Contents, OutDir, PlannedOutput, ResultKind, WrittenFiles};
@@ -62,9 +62,9 @@ macro_rules! searches {
             })
         }
 
-        fn save_search(result: &AnyResult, to: &Destination, out: Option<&Path>) -> Result<PathBuf, Error> {
+        fn save_search(result: &AnyResult, to: Place<'_>) -> Result<PathBuf, Error> {
             match result {
-                $($(AnyResult::$name(record) => to.save::<study::$module::$record>(record, out),)?)*
+                $($(AnyResult::$name(record) => to.save::<study::$module::$record>(record),)?)*
                 _ => Err(Error::input("this kind of result has no folder")),
             }
         }
@@ -73,26 +73,59 @@ macro_rules! searches {
 
 with_questions!(searches);
 
-impl AnyResult {
+impl<R> Answer<R> {
+    /// The folder for its result, if `planned` is that for a finished one. A result that was stopped, or that has broken an
+    /// invariant, never replaces a finished one.
+    pub fn folder(&self, planned: &OutDir) -> OutDir {
+        if self.stopped || self.violations > 0 {
+            return planned.for_partial();
+        }
+        let mut finished = planned.clone();
+        finished.note = None;
+        finished
+    }
+}
+
+impl Answer<AnyResult> {
     /// Writes its folder as the command does, and gives its path: `out`, or a free one in `output`.
     ///
     /// # Errors
     /// This kind of result has no folder, or it cannot be written.
-    pub fn save(&self, to: &Destination, out: Option<&Path>) -> Result<PathBuf, Error> {
-        match self {
-            Self::Run(run) => to.save(&**run, out),
-            Self::Scenarios(comparison) => to.save(&**comparison, out),
-            Self::Explain(explanation) => to.save(&**explanation, out),
-            Self::Diagnose(diagnosed) => to.save(&**diagnosed, out),
-            Self::Rank(ranked) => to.save(&**ranked, out),
-            Self::Capacities(designs) => to.save(&**designs, out),
-            Self::Trace(traces) => to.save(&**traces, out),
-            Self::Sweep(sweep) => {
-                let folder = to.save(&**sweep, out)?;
+    pub fn save(&self, destination: &Destination, out: Option<&Path>) -> Result<PathBuf, Error> {
+        let to = Place {
+            answer: self,
+            destination,
+            out,
+        };
+        match &self.result {
+            AnyResult::Run(run) => to.save(&**run),
+            AnyResult::Scenarios(comparison) => to.save(&**comparison),
+            AnyResult::Explain(explanation) => to.save(&**explanation),
+            AnyResult::Diagnose(diagnosed) => to.save(&**diagnosed),
+            AnyResult::Rank(ranked) => to.save(&**ranked),
+            AnyResult::Capacities(designs) => to.save(&**designs),
+            AnyResult::Trace(traces) => to.save(&**traces),
+            AnyResult::Sweep(sweep) => {
+                let folder = to.save(&**sweep)?;
                 sweep.keep_cells(&folder).map(|()| folder)
             }
-            _ => save_search(self, to, out),
+            other => save_search(other, to),
         }
+    }
+}
+
+/// Where the result of an answer is to be saved.
+#[derive(Clone, Copy)]
+struct Place<'a> {
+    answer: &'a Answer<AnyResult>,
+    destination: &'a Destination,
+    out: Option<&'a Path>,
+}
+
+impl Place<'_> {
+    fn save<R: Saved>(self, result: &R) -> Result<PathBuf, Error> {
+        let out_dir = self.answer.folder(&self.destination.open::<R>(self.out)?);
+        Ok(result.save(result.files()?, &out_dir)?.folder)
     }
 }
 
@@ -159,11 +192,6 @@ impl Destination {
         out.map_or_else(|| free().folder().to_owned(), Path::to_owned)
     }
 
-    fn save<R: Saved>(&self, result: &R, out: Option<&Path>) -> Result<PathBuf, Error> {
-        let out_dir = self.open::<R>(out)?;
-        Ok(result.save(result.files()?, &out_dir)?.folder)
-    }
-
     fn planned(&self, kind: ResultKind) -> PlannedOutput {
         let (from, model) = (self.from.clone(), self.model.clone());
         PlannedOutput { kind, from, model }
@@ -203,7 +231,8 @@ pub fn report(folder: &Path, title: Option<&str>) -> Result<String, Error> {
         let report = search.report(title);
         return report.ok_or_else(|| Error::bug("this result has no report"));
     }
-    let manifest = std::fs::read_to_string(folder.join("manifest.json")).ok();
+    let manifest = std::fs::read_to_string(folder.join("manifest.json"));
+    let manifest = manifest.ok().map(migrated);
     Ok(crate::render::html(&read(folder)?, title, manifest))
 }
 

@@ -18,10 +18,6 @@ impl Folder {
 
     /// Opens a plain file. The error does not tell whether a file outside exists.
     pub(super) fn open(&self, name: &Path) -> io::Result<File> {
-        let outside = || {
-            let why = "it is outside of the model's folder; copy it into that folder";
-            io::Error::new(ErrorKind::PermissionDenied, why)
-        };
         let mut path = self.0.clone();
         for part in name.components() {
             let Component::Normal(part) = part else {
@@ -45,4 +41,10 @@ impl Folder {
         }
         File::open(path)
     }
+}
+
+/// The error for a file that may not be read.
+pub(super) fn outside() -> io::Error {
+    let why = "it is outside of the model's folder; copy it into that folder";
+    io::Error::new(ErrorKind::PermissionDenied, why)
 }

@@ -4,13 +4,16 @@ use super::{Project, normalized};
 use crate::error::diagnostics;
 use crate::{Diagnostic, Error, Progress};
 use model::internal::has_section;
-use model::{Experiment, Loaded, Report, Set, Template};
-use std::collections::BTreeMap;
+use model::{Experiment, Loaded, Report, Set, Template, UsedColumn};
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock};
 use study::assumptions::{Assumed, Ranges};
 use study::sweep::Source;
+
+/// Each with the path of its file, as the model has it.
+type UsedColumns = BTreeSet<(String, UsedColumn)>;
 
 /// A model file that was read.
 pub(crate) struct Input {
@@ -80,21 +83,53 @@ impl Project {
         })
     }
 
-    /// The texts of the files that the model names, such as recordings, by their paths from the model's folder.
+    /// The tables that the model names, such as recordings, by their paths from the model's folder. They have only the
+    /// columns that it reads.
     ///
     /// # Errors
     /// Mistakes in the model, or one of the files cannot be read.
     pub fn data_files(&self) -> Result<BTreeMap<String, String>, Error> {
-        let names = Arc::default();
-        let template = self.list_files(self.input()?.template, &names);
+        self.tables(self.used_columns(&self.input()?.template)?)
+    }
+
+    /// The columns that a model and its scenarios read.
+    pub(crate) fn used_columns(&self, template: &Template) -> Result<UsedColumns, Error> {
         template.scenarios(&template.loaded(&self.sets)?)?;
-        let folder = self.file.parent().unwrap_or(Path::new(""));
-        let file = |name: &PathBuf| {
-            let written = name.strip_prefix(folder).unwrap_or(name);
-            Ok((written.display().to_string(), self.text(name)?))
+        Ok(template.used_columns())
+    }
+
+    /// The files with only these columns.
+    pub(crate) fn tables(&self, columns: UsedColumns) -> Result<BTreeMap<String, String>, Error> {
+        let mut by_file = BTreeMap::<_, Vec<_>>::new();
+        for (path, column) in columns {
+            by_file.entry(path).or_default().push(column);
+        }
+        let table = |(path, columns): (String, Vec<_>)| {
+            let text = self.text(&self.folder_of_main().join(&path))?;
+            Ok((path, model::only_columns(&text, &columns)))
         };
-        let names = names.lock().unwrap_or_else(PoisonError::into_inner);
-        names.iter().map(file).collect()
+        by_file.into_iter().map(table).collect()
+    }
+
+    pub(crate) fn folder_of_main(&self) -> &Path {
+        self.file.parent().unwrap_or(Path::new(""))
+    }
+
+    /// The main file, and all files that it names, as far as it can be read.
+    #[cfg(feature = "files")]
+    pub(super) fn named_files(&self) -> Vec<PathBuf> {
+        let names = Arc::new(Mutex::new(vec![self.file.clone()]));
+        let (mut files, mut sets) = (Vec::new(), self.sets.clone());
+        if let Ok((input, experiment)) = self.model_or_experiment() {
+            sets.extend(experiment.into_iter().flat_map(|it| it.set));
+            let template = self.list_files(input.template, &names);
+            if let Ok(loaded) = template.loaded(&sets) {
+                model::internal::valid_scenarios(&template, &loaded);
+            }
+            files.push(input.file);
+        }
+        files.append(&mut names.lock().expect("no one panics with the lock"));
+        files
     }
 
     /// Reads the main file as an experiment, and adds the project's changes to its own.
@@ -121,7 +156,32 @@ impl Project {
             }
             experiment.set.push(set.clone());
         }
+        #[cfg(feature = "files")]
+        self.check_is_model(&experiment)?;
         Ok(experiment)
+    }
+
+    /// An experiment may name a model outside of its folder, but must not show any other file by quoting its errors.
+    #[cfg(feature = "files")]
+    fn check_is_model(&self, experiment: &Experiment) -> Result<(), Error> {
+        let file = &experiment.model;
+        if !self.is_on_disk(file)
+            || !file.is_file()
+            || model::is_within(file, self.folder_of_main())
+        {
+            return Ok(());
+        }
+        let is_model =
+            |it: Template| has_section(&it, "workloads") || it.loaded(&experiment.set).is_ok();
+        if self.template(file)?.is_ok_and(is_model) {
+            return Ok(());
+        }
+        let why = format!("its `model`, `{}`, is not a model", file.display());
+        let check = study::shell_line(["stormglass", "check", &file.to_string_lossy()]);
+        let help = format!(
+            "errors do not quote a file outside of the experiment's folder; `{check}` shows the details"
+        );
+        Err(Error::input(why).help(help).in_file(&self.file))
     }
 
     fn read_experiment(&self) -> Result<(Experiment, Source), Error> {

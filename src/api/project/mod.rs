@@ -2,6 +2,8 @@
 
 mod data;
 #[cfg(feature = "files")]
+mod fence;
+#[cfg(feature = "files")]
 mod folder;
 mod input;
 
@@ -30,6 +32,9 @@ pub struct Project {
     /// Whether files that were not given are read from disk.
     #[cfg(feature = "files")]
     is_on_disk: bool,
+    /// What of the disk a message may read.
+    #[cfg(feature = "files")]
+    fence: Option<Arc<fence::Fence>>,
     /// Or the one folder in which they are looked for.
     #[cfg(feature = "files")]
     folder: Option<folder::Folder>,
@@ -52,6 +57,8 @@ impl Default for Project {
             given: BTreeMap::new(),
             #[cfg(feature = "files")]
             is_on_disk: false,
+            #[cfg(feature = "files")]
+            fence: None,
             #[cfg(feature = "files")]
             folder: None,
         }
@@ -160,7 +167,27 @@ impl Project {
     /// Whether this file is read from disk.
     #[cfg(feature = "files")]
     pub(crate) fn is_on_disk(&self, name: &Path) -> bool {
-        self.is_on_disk && !self.given.contains_key(&normalized(name))
+        self.is_on_disk
+            && !self.given.contains_key(&normalized(name))
+            && self.fence.as_ref().is_none_or(|fence| fence.allows(name))
+    }
+
+    /// The project for a message, which may come from anyone: of the disk, it reads only the folder of the main file, and
+    /// the files that this names now.
+    pub(crate) fn fenced(&self) -> Self {
+        Self {
+            #[cfg(feature = "files")]
+            fence: self
+                .is_on_disk
+                .then(|| Arc::new(fence::Fence::around(self.clone()))),
+            ..self.clone()
+        }
+    }
+
+    /// Whether it reads some files from disk, but not all.
+    #[cfg(feature = "files")]
+    pub(crate) fn is_fenced(&self) -> bool {
+        self.fence.is_some()
     }
 
     pub(crate) fn reader(&self, name: &Path) -> io::Result<Box<dyn BufRead>> {
@@ -177,6 +204,10 @@ impl Project {
         {
             let file = folder.open(&name)?;
             return Ok(Box::new(BufReader::with_capacity(HEAD, file)));
+        }
+        #[cfg(feature = "files")]
+        if self.is_fenced() && !self.given.contains_key(&name) {
+            return Err(folder::outside());
         }
         let open = self.given.get(&name).ok_or_else(missing)?;
         Ok(Box::new(BufReader::with_capacity(HEAD, open())))

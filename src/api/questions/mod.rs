@@ -25,6 +25,7 @@ mod size;
 mod stability;
 mod sweep;
 mod synthetic;
+mod tables;
 mod trace;
 mod tune;
 mod validate;
@@ -57,6 +58,7 @@ pub use size::SizeRequest;
 pub use stability::StabilityRequest;
 pub use sweep::{PlannedSweep, Remaining, SweepRequest, SweepResult};
 pub use synthetic::{SyntheticModel, SyntheticRequest};
+pub use tables::{Tables, TablesRequest};
 pub use trace::TraceRequest;
 pub use tune::TuneRequest;
 pub use validate::ValidateRequest;
@@ -97,6 +99,7 @@ macro_rules! with_questions {
             View(ViewRequest),
             Cures(CuresRequest),
             Proof(ProofRequest),
+            Tables(TablesRequest),
             Diagnose(DiagnoseRequest),
             Rank(RankRequest),
             Capacities(CapacitiesRequest),

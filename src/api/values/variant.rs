@@ -17,12 +17,7 @@ impl FromStr for Variant {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        // Paths have no colon, so that one before the first `=` ends a name.
-        let before = text.find('=').map_or(text, |at| &text[..at]);
-        let (name, rest) = match before.find(':') {
-            Some(colon) => (Some(text[..colon].trim()), &text[colon + 1..]),
-            None => (None, text),
-        };
+        let (name, rest) = split_name(text);
         if name == Some("") {
             return Err(format!("the name before `:` is empty in `{text}`"));
         }
@@ -43,6 +38,21 @@ impl FromStr for Variant {
             name: name.map(str::to_owned),
             sets,
         })
+    }
+}
+
+/// Paths have no colon, so that one before the first `=` ends a name. So does a later one that a change follows, as in
+/// `workers=8: services.api.workers=8`.
+fn split_name(text: &str) -> (Option<&str>, &str) {
+    let name = split_outside_brackets(text, ':').next().unwrap_or(text);
+    let is_change = |rest: &str| {
+        let path = rest.strip_prefix(' ').and_then(|it| it.split_once('='));
+        path.is_some_and(|(path, _)| !path.trim().contains(' '))
+    };
+    match (text.split_once(':'), text[name.len()..].strip_prefix(':')) {
+        (Some((name, rest)), _) if !name.contains('=') => (Some(name.trim()), rest),
+        (_, Some(rest)) if is_change(rest) => (Some(name.trim()), rest),
+        _ => (None, text),
     }
 }
 
@@ -72,6 +82,8 @@ mod tests {
             (name.unwrap(), sets),
             ("no retries".into(), vec!["a.b=1".into(), "c=2s".into()])
         );
+        assert_eq!(read("n=8: a.n=8"), Ok((Some("n=8".into()), one("a.n=8"))));
+        assert_eq!(read("a.b=c: 1"), Ok((None, one("a.b=c: 1"))));
         let layers = "p=[{fallback: {}}, {timeout: 1s}]";
         assert_eq!(read(layers), Ok((None, one(layers))));
         let quoted = "p={a: 'x;y', b: [1; 2]}";

@@ -30,7 +30,7 @@ QUESTIONS = {
     "import": (Model.imported, stormglass.Import),
 }
 ONLY_OF_THE_COMMAND = {"capacities", "explain", "replay", "scenarios", "synthetic", "validate"}
-ONLY_OF_THE_PAGE = {"compare", "complete", "cures", "edit", "outline", "proof", "view"}
+ONLY_OF_THE_PAGE = {"compare", "complete", "cures", "edit", "outline", "proof", "tables", "view"}
 #: Arguments that are no keys of a request.
 OWN = {"self", "experiment", "new", "load", "threads", "progress", "client", "out"}
 #: Keys that have no argument: models stand for those of settings; `explain` has those of `run`.

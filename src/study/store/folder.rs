@@ -10,6 +10,7 @@ use crate::record::profile::Profile;
 use crate::record::{Causes, FurtherSeries, InstanceSeries, RunRecord, Series, Topology};
 use crate::search::saved::{RunFolder, SavedResult, SweepFolder};
 use crate::search::sweep::{Outline, SweepRecord};
+use crate::store::migration::migrated;
 use crate::store::output::atomic_swap::FolderLock;
 use crate::store::output::contents::Contents;
 use crate::store::output::ownership::ResultKind;
@@ -258,7 +259,7 @@ impl Reader<'_> {
     }
 
     fn json<T: DeserializeOwned>(&self, name: &str) -> Result<T, StudyError> {
-        serde_json::from_str(&self.text(name)?).map_err(|error| self.broken(name, error))
+        serde_json::from_str(&migrated(self.text(name)?)).map_err(|error| self.broken(name, error))
     }
 
     fn broken(&self, name: &str, why: impl ToString) -> StudyError {

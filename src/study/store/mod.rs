@@ -4,5 +4,6 @@
 //! `sweep` keeps cells and shards.
 
 pub(crate) mod folder;
+pub(crate) mod migration;
 pub(crate) mod output;
 pub(crate) mod sweep;

@@ -40,6 +40,7 @@ interface Results {
   edit: { text: string; removed: string[] };
   cures: Cures;
   proof: object;
+  tables: { files: Record<string, string> };
   export: { diff: string; apply: string; changes: FileChange[]; by_hand: { value: string; why: string }[]; notes: string[] };
   review: Advised;
   complete: { typed: string; items: { text: string; about: string }[] };

@@ -24,9 +24,15 @@ export const fileStem = () => model.name.replace(/^.*[/\\]|\.[^.]*$/g, "") || "m
  */
 export const sourceNames = text => [...text.matchAll(/^# {3}(?:file|found|part) \S+ (.+)$/gm)].map(([, name]) => name);
 
-function packed() {
+/**
+ * The model as it is passed on: of its tables, only the columns that it reads.
+ * @returns {Promise<import("./transport.js").Packed | {error: Failure}>}
+ */
+async function packed() {
   const { name, text, title, scenario } = model, steps = comparedSteps(true);
-  const files = { ...model.files, ...scenario && { [SCENARIO_FILE]: scenario } };
+  const tables = Object.keys(model.files).length ? await askAbout("tables", { before: steps[0]?.text }, { name, text, files: model.files }) : undefined;
+  if (tables?.error) return { error: tables.error };
+  const files = { ...tables?.result.files, ...scenario && { [SCENARIO_FILE]: scenario } };
   if (!steps.length) return { name, text, title, files };
   const changes = changesOf(steps).join(" · "), caveats = steps.flatMap(step => step.caveats ?? []).join("\n");
   return { name, text, title, files: { ...files, [HISTORY_FILE]: `${changes}\n${steps[0].text}`, ...caveats && { [CAVEATS_FILE]: caveats } } };
@@ -85,7 +91,7 @@ async function shareDiff() {
 }
 
 async function sharePage() {
-  const reply = await exportPage(packed());
+  const shared = await packed(), reply = "error" in shared ? shared : await exportPage(shared);
   if ("error" in reply) return notifyOf("The live page cannot be made.", reply.error, button("Download a plain report instead", shareReport));
   download(`${fileStem()}-live.html`, reply.html);
   notify("good", `Downloaded ${fileStem()}-live.html. It works offline, with these controls, in any current browser.`);
@@ -101,7 +107,9 @@ async function shareReport() {
 }
 
 async function shareLink() {
-  const link = await toLink(packed());
+  const shared = await packed();
+  if ("error" in shared) return notifyOf("The link cannot be made.", shared.error);
+  const link = await toLink(shared);
   history.replaceState(null, "", link);
   try {
     await navigator.clipboard.writeText(link);

@@ -130,6 +130,10 @@ impl<'a> Connection<'a> {
         ))
     }
 
+    pub(super) fn redirect(&self, url: &str) -> io::Result<()> {
+        self.respond(&format!("303 See Other\r\nLocation: {url}"), "text/plain")
+    }
+
     pub(super) fn write(&self, text: &str) -> io::Result<()> {
         let mut stream = self.stream;
         stream.write_all(text.as_bytes())

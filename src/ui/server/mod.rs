@@ -3,6 +3,7 @@
 //! | request | body | response |
 //! | --- | --- | --- |
 //! | `GET /` | | the page |
+//! | `GET /?code=…` | | a redirect to the address with the token, once |
 //! | `POST /ask` | a message of `api` | lines with the share that is done, then the reply; closing the connection stops the work |
 //! | `POST /follow` | the same | the same, but each line is JSON: `[share, [what is known so far, …]]` |
 //! | `POST /save` | `{text, expected}`, and a `name` unless it is the first model | `{saved}` or `{error}` |
@@ -20,7 +21,7 @@ mod models;
 use crate::{Error, Model, document};
 use api::study::ReplicationCache;
 use api::{Progress, Project};
-use guard::Guard;
+use guard::{Access, Guard};
 use http::{Connection, Head, Refusal};
 use models::ModelFiles;
 use serde::de::DeserializeOwned;
@@ -86,6 +87,12 @@ impl Server {
         self.guard.url()
     }
 
+    /// An address that leads to the page once, and only in the next half minute. Unlike the token, it may be on the command
+    /// line of a browser, which other users can read.
+    pub fn one_time_url(&self) -> String {
+        self.guard.one_time_url()
+    }
+
     /// Serves until the process ends.
     pub fn run(&self) -> ! {
         let accept = || -> ! {
@@ -127,7 +134,9 @@ impl Server {
         head: &Head,
         connection: &mut Connection<'_>,
     ) -> Result<io::Result<()>, Refusal> {
-        self.guard.check(head)?;
+        if let Access::Redirect(url) = self.guard.check(head)? {
+            return Ok(connection.redirect(&url));
+        }
         let (content_type, content) = match (&*head.method, &*head.path) {
             ("GET", "/") => ("text/html", self.page()?),
             ("POST", "/ask" | "/follow") => {
@@ -203,7 +212,10 @@ impl Server {
         for (name, text) in model.files.iter().chain([(&model.name, &model.text)]) {
             project = project.with_file(name, &**text);
         }
-        model.files.extend(project.data_files()?);
+        // The page has cut its own tables down already, to what this text and its earlier one read.
+        for (name, table) in project.data_files()? {
+            model.files.entry(name).or_insert(table);
+        }
         document::standalone(Some(model))
     }
 }

@@ -30,15 +30,20 @@ impl ImportFolder {
             note: None,
         };
         #[cfg(feature = "files")]
-        if project.is_on_disk(Path::new("")) {
+        if project.is_on_disk(Path::new("")) || project.is_fenced() {
             let at = |path: &Path| {
+                if !project.is_on_disk(path) {
+                    let why = format!("`{}` is outside of the model's folder", path.display());
+                    return Err(Error::input(why).of_key("folder"));
+                }
                 let roots = [std::path::absolute(path), path.canonicalize()];
                 Ok::<_, Error>(of(
                     Project::in_folder(path)?,
                     roots.into_iter().flatten().collect(),
                 ))
             };
-            let first = at(named.unwrap_or(Path::new(".")))?;
+            let current = Some(Path::new(".")).filter(|it| project.is_on_disk(it));
+            let first = at(named.or(current).unwrap_or(project.folder_of_main()))?;
             let beside = project
                 .file
                 .parent()

@@ -123,7 +123,7 @@ fn an_unwritable_folder_is_refused_before_the_run() {
         fs::write(dir.path().join("shop.yaml"), long).unwrap();
         for out in ["shop.yaml", "tills.yaml/below"] {
             let before = files(dir.path());
-            let (page, error) = stormglass(dir.path(), &format!("{args} --out {out}"), 1);
+            let (page, error) = stormglass(dir.path(), &format!("{args} --out {out}"), 2);
             assert!(
                 page.is_empty() && error.contains("--out"),
                 "{args}: {error}"

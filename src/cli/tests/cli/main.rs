@@ -31,6 +31,8 @@ mod import;
 mod interrupted;
 mod intervals;
 mod latex;
+#[cfg(unix)]
+mod leaks;
 mod load;
 mod load_tests;
 #[cfg(unix)]
@@ -41,6 +43,8 @@ mod nodes;
 mod own_traces;
 #[cfg(unix)]
 mod packages;
+#[cfg(target_os = "linux")]
+mod partial;
 mod places;
 mod plan;
 #[cfg(unix)]

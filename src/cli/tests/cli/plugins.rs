@@ -354,7 +354,9 @@ fn manifests_keep_the_flag_and_a_sweep_counts_what_it_reuses() {
         .unwrap();
         let command = manifest.pointer(key).unwrap().as_str().unwrap();
         assert_eq!(
-            command.matches(&format!(" '{GATE}'")).count(),
+            command
+                .matches(" --plugin=gate=\"${PLUGIN_GATE:?one}\"")
+                .count(),
             1,
             "{command}"
         );

@@ -98,6 +98,8 @@ pub(crate) fn wait_for_signal_handler(child: &Child) {
         names.any(|name| name.trim() == "signals")
     };
     while !is_there() {
+        let status = fs::read_to_string(format!("/proc/{}/status", child.id()));
+        assert!(!status.unwrap().contains("zombie"), "it has ended");
         sleep(Duration::from_millis(5));
     }
 }

@@ -7,7 +7,7 @@ use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
 use std::os::unix::fs::{PermissionsExt, symlink};
 use std::path::Path;
-use std::process::{Child, Stdio};
+use std::process::{Child, Command, Stdio};
 
 const MODEL: &str = "\
 # </script><!-- a note
@@ -27,7 +27,10 @@ struct Server {
 
 impl Server {
     fn start(dir: &Path, file: &str) -> Self {
-        let mut command = command(dir, &format!("ui --no-open {file}"));
+        Self::of(command(dir, &format!("ui --no-open {file}")))
+    }
+
+    fn of(mut command: Command) -> Self {
         let mut child = command
             .stdout(Stdio::piped())
             .stderr(Stdio::null())
@@ -345,10 +348,37 @@ fn a_live_report_has_the_model_as_it_was_run_with_its_data() {
         "workers: 7",
         "seed: 5",
         "a note",
-        r#""times.csv":"0.25\n"#,
+        r#""times.csv":"sep=,\n0.25\n"#,
         ">\x0f\x62\x60<",
     ] {
         assert!(page.contains(part), "{part}");
     }
     assert!(!page.contains("connect-src"));
+}
+
+#[test]
+fn the_browser_gets_an_address_that_works_once() {
+    let opener = "#!/bin/sh\necho \"$@\" >part && /bin/mv part opened";
+    let dir = folder(&[("xdg-open", opener), ("open", opener)]);
+    for program in ["xdg-open", "open"] {
+        let executable = fs::Permissions::from_mode(0o755);
+        fs::set_permissions(dir.path().join(program), executable).unwrap();
+    }
+    let mut ui = command(dir.path(), "ui");
+    ui.env("PATH", dir.path());
+    let server = Server::of(ui);
+    let opened = (0..1000).find_map(|_| {
+        std::thread::sleep(std::time::Duration::from_millis(10));
+        fs::read_to_string(dir.path().join("opened")).ok()
+    });
+    let opened = opened.unwrap();
+    let (_, token) = server.query.split_once('=').unwrap();
+    assert!(!opened.contains(token));
+
+    let (_, query) = opened.trim().rsplit_once('/').unwrap();
+    let head = server.head("GET /", 0).replace(&server.query, query);
+    let location = format!("\r\nLocation: http://{}/{}\r\n", server.host, server.query);
+    let [first, second] = [(); 2].map(|()| server.response(&head, ""));
+    assert!(first.starts_with("HTTP/1.1 303") && first.contains(&location));
+    assert!(second.starts_with("HTTP/1.1 403") && !second.contains(token));
 }

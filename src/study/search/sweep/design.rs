@@ -63,7 +63,7 @@ impl SweepDesign {
             baseline,
             places,
             labels,
-            flags: kept_flags().to_owned(),
+            flags: kept_flags(),
         }
     }
 

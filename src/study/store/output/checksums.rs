@@ -22,6 +22,9 @@ pub(crate) struct Checksums {
     folder_format: u32,
     /// The model files, or the experiment.
     pub(crate) from: Vec<String>,
+    /// Whether the command was stopped or has failed. A result from before 0.5.0 counts as finished.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) partial: bool,
     /// SHA-256 by name.
     files: BTreeMap<String, String>,
 }
@@ -33,6 +36,7 @@ impl Checksums {
         main: &str,
         names: &[String],
         from: &[String],
+        partial: bool,
     ) -> io::Result<()> {
         let mut files = BTreeMap::new();
         for name in names {
@@ -49,6 +53,7 @@ impl Checksums {
         let checksums = serde_json::to_string(&Self {
             folder_format: FORMAT,
             from: from.to_vec(),
+            partial,
             files,
         })?;
         let path = folder.join(main);
@@ -145,7 +150,7 @@ mod tests {
         fs::write(&main, format!("{{\"first\": \"{long}\", \"last\": 1}}\n")).unwrap();
         fs::write(folder.join("other"), "abc").unwrap();
         let names = ["main.json".into(), "other".into()];
-        Checksums::write(folder, "main.json", &names, &[]).unwrap();
+        Checksums::write(folder, "main.json", &names, &[], false).unwrap();
 
         let text = fs::read_to_string(&main).unwrap();
         let value: serde_json::Value = serde_json::from_str(&text).unwrap();

@@ -11,6 +11,7 @@ pub(crate) mod ownership;
 pub(crate) mod signature;
 
 use crate::StudyError;
+use crate::store::migration::migrated;
 use std::fs;
 use std::io::{self, Write};
 use std::path::{Component, Path, PathBuf};
@@ -35,7 +36,7 @@ where
 
 /// `None` if the file is missing, or has something else.
 pub(crate) fn read_json<T: serde::de::DeserializeOwned>(path: &Path) -> Option<T> {
-    serde_json::from_slice(&fs::read(path).ok()?).ok()
+    serde_json::from_str(&migrated(fs::read_to_string(path).ok()?)).ok()
 }
 
 impl StudyError {

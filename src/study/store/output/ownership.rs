@@ -51,6 +51,8 @@ pub(crate) struct ResultFiles {
     pub(crate) kind: ResultKind,
     /// The model files, or the experiment, by the given paths; empty if they were not recorded.
     pub(crate) from: Vec<String>,
+    /// Whether its command ran to its end.
+    pub(crate) is_finished: bool,
     /// The names of its files.
     pub(crate) names: Vec<String>,
     /// The files that are unchanged.
@@ -214,6 +216,7 @@ fn result_in(folder: &Path, kind: ResultKind) -> Option<ResultFiles> {
         kind,
         intact: names.iter().filter(is_intact).cloned().collect(),
         names,
+        is_finished: !checksums.partial,
         from: checksums.from,
     })
 }
@@ -258,6 +261,7 @@ fn of_format_1(folder: &Path, kind: ResultKind, value: &Value) -> Option<ResultF
         kind,
         intact: names.iter().filter(is_intact).cloned().collect(),
         names,
+        is_finished: true,
         from,
     })
 }

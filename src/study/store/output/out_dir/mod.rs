@@ -2,7 +2,8 @@
 //! did not write are never replaced.
 //!
 //! If the user names a folder, the command uses it or fails. Otherwise it uses the default folder, or the next
-//! free one (`NAME-2`, …) if the default one has the results of another model.
+//! free one (`NAME-2`, …) if the default one has the results of another model. A partial result goes to `NAME-partial`
+//! if the folder has a finished one.
 
 use crate::StudyError;
 use crate::store::output::atomic_swap::{FolderLock, exists};
@@ -31,9 +32,11 @@ pub struct PlannedOutput {
 pub struct OutDir {
     folder: PathBuf,
     planned: PlannedOutput,
+    /// Whether the result is that of a command that was stopped or has failed.
+    is_partial: bool,
     /// Whether the user has named this folder.
     pub is_named: bool,
-    /// A message for the user before the command runs.
+    /// A message for the user about the choice of this folder.
     pub note: Option<String>,
 }
 
@@ -68,6 +71,7 @@ impl OutDir {
         Ok(Self {
             folder: folder.to_owned(),
             planned,
+            is_partial: false,
             is_named: true,
             note,
         })
@@ -94,6 +98,7 @@ impl OutDir {
                 return Self {
                     folder,
                     planned,
+                    is_partial: false,
                     is_named: false,
                     note,
                 };
@@ -101,6 +106,30 @@ impl OutDir {
             why.get_or_insert(reason);
             number += 1;
         }
+    }
+
+    /// The folder for what a command has found before it was stopped or failed: this one, unless it has a finished result.
+    #[must_use]
+    pub fn for_partial(&self) -> Self {
+        let mut partial = Self {
+            is_partial: true,
+            note: None,
+            ..self.clone()
+        };
+        let has_finished = |folder: &Path| results_in(folder).iter().any(|it| it.is_finished);
+        if has_finished(&self.folder) {
+            let beside = with_suffix(&self.folder, "partial");
+            let mut candidates = (1..).map(|number| numbered(&beside, number));
+            partial.folder =
+                (candidates.find(|it| !has_finished(it))).expect("there is no last number");
+            partial.is_named = false;
+            partial.note = Some(format!(
+                "`{}` keeps its finished result; the partial one goes to `{}`",
+                self.folder.display(),
+                partial.folder.display()
+            ));
+        }
+        partial
     }
 
     /// The folder.
@@ -142,6 +171,10 @@ impl OutDir {
         fs::create_dir_all(folder).map_err(failed)?;
         let held = FolderLock::take(folder).map_err(failed)?;
         let there = results_in(folder);
+        // Another process may have finished since the folder was chosen.
+        if let Some(finished) = there.iter().find(|it| it.is_finished && self.is_partial) {
+            return Ok(Some(finished.kind.file().to_owned()));
+        }
         let coming = files.iter().map(|(name, it)| (&**name, it.bytes()));
         if let Some(name) = conflicting_file(folder, &there, coming) {
             return Ok(Some(name));
@@ -161,7 +194,7 @@ impl OutDir {
         let names: Vec<String> = files.iter().map(|(name, _)| name.clone()).collect();
         let prepared = held.prepare(files).map_err(failed)?;
         let (main, from) = (self.planned.kind.file(), &self.planned.from);
-        Checksums::write(&prepared, main, &names, from).map_err(failed)?;
+        Checksums::write(&prepared, main, &names, from, self.is_partial).map_err(failed)?;
         held.commit(gone, names).map_err(failed)?;
         Ok(None)
     }
@@ -183,14 +216,21 @@ pub fn check_shard_folder(folder: &Path, shard: u32, of: u32) -> Result<(), Stud
 
 /// The folder itself, or its neighbour with a number.
 fn numbered(folder: &Path, number: u32) -> PathBuf {
+    if number == 1 {
+        return folder.to_owned();
+    }
+    with_suffix(folder, &number.to_string())
+}
+
+/// `NAME-SUFFIX` beside a folder; inside of one that has no name, such as `.`.
+fn with_suffix(folder: &Path, suffix: &str) -> PathBuf {
     match folder.file_name() {
-        _ if number == 1 => folder.to_owned(),
         Some(name) => {
             let mut name = name.to_owned();
-            name.push(format!("-{number}"));
+            name.push(format!("-{suffix}"));
             folder.with_file_name(name)
         }
-        None => folder.join(format!("results-{number}")),
+        None => folder.join(format!("results-{suffix}")),
     }
 }
 
