@@ -88,6 +88,20 @@ for (const transport of TRANSPORTS) {
     await sees(colleague, "#judgement", /better: availability .* → /);
   });
 
+  if (TRANSPORTS.includes("wasm")) scenario("a live page has only the columns that its model reads", {}, async (page, { folder, context }) => {
+    const model = SHOP.replace("{exponential: {mean: 5ms}}", "{empirical: {file: log.csv, column: ms, unit: ms}}");
+    await sees(page, "button", "metastable");
+    await drop(page, { "shop.yaml": model, "log.csv": "user,ms\nFAKE,4\nFAKE,6\n", "unused.csv": "FAKE\n" });
+    await answered(page);
+    const sent = join(folder, "sent.html"), html = await share(page, /a live page/);
+    assert.doesNotMatch(html, /FAKE,|"FAKE/);
+    writeFileSync(sent, html);
+    await page.close();
+    const colleague = await context.newPage();
+    await colleague.goto(pathToFileURL(sent).href);
+    await answered(colleague);
+  });
+
   inShop("the figures are those of the command", async (page, { folder }) => {
     await sees(page, "#ran", "16 runs");
     const { fingerprint } = JSON.parse(stormglass(folder, "run", "model.yaml", "--replications", "16", "--as-assumed", "--format", "json"));
