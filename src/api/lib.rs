@@ -55,21 +55,17 @@ pub const STARTER: [(&str, &str); 2] = [
     ("experiment.yaml", include_str!("starter/experiment.yaml")),
 ];
 
-/// What only the other crates of stormglass need. It may change in any release.
-#[doc(hidden)]
-pub mod internal {
-    /// Which libraries or plugins decide in the models of a job, as sentences.
-    pub fn real_code<R>(job: &crate::Job<R>) -> impl Iterator<Item = &String> {
-        job.real_code.iter()
-    }
+/// Which libraries or plugins decide in the models of a job, as sentences.
+pub fn real_code<R>(job: &crate::Job<R>) -> impl Iterator<Item = &String> {
+    job.real_code.iter()
+}
 
-    /// The same for the cells of a sweep.
-    pub fn real_code_of_sweep(sweep: &crate::PlannedSweep) -> impl Iterator<Item = &String> {
-        sweep.real_code.iter()
-    }
+/// The same for the cells of a sweep.
+pub fn real_code_of_sweep(sweep: &crate::PlannedSweep) -> impl Iterator<Item = &String> {
+    sweep.real_code.iter()
+}
 
-    /// A comparison as tables for a paper.
-    pub fn comparison_latex(result: &crate::RankedComparison) -> report::internal::Latex {
-        result.latex()
-    }
+/// A comparison as tables for a paper.
+pub fn comparison_latex(result: &crate::RankedComparison) -> report::Latex {
+    result.latex()
 }

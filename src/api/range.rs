@@ -5,11 +5,11 @@
 
 use crate::project::Input;
 use model::{DOUBT, Loaded, Set};
-use report::internal::{rate, resource};
+use report::{rate, resource};
 use serde::{Deserialize, Serialize};
 use study::assumptions::{Assumed, Dependence, FigureRange, Ranges, Subject};
 use study::capacity::{Bottleneck, Capacity};
-use study::internal::{BOTTLENECK, CAPACITY, Limits, WIDE_RANGE};
+use study::{BOTTLENECK, CAPACITY, Limits, WIDE_RANGE};
 use study::{Load, Progress, Unit, shell_line};
 
 const COMMENT: &str = "# Its capacity as imported, which other commands read: ";

@@ -1,7 +1,7 @@
 //! Where the code of a library or of a plugin decides in a model, and not the simulator's own.
 
 use model::Model;
-use model::internal::call_sites;
+use model::call_sites;
 use policy::config::LayerConfig;
 use std::collections::BTreeSet;
 

@@ -9,7 +9,7 @@ use clap::builder::{
     PathBufValueParser, PossibleValue, PossibleValuesParser, RangedI64ValueParser, TypedValueParser,
 };
 use model::{LoadLevel, Set};
-use report::internal::Latex;
+use report::Latex;
 use serde::Serialize;
 use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};

@@ -136,7 +136,7 @@ pub(crate) fn compare(args: &CompareArgs) -> Result<Exit, Exit> {
     rank.setting = Some(args.settings.clone()).filter(|names| !names.is_empty());
     rank.scenario.clone_from(&args.scenarios);
     let print = |result: &RankedComparison| match args.output.format {
-        Format::Latex => print_latex(&api::internal::comparison_latex(result)),
+        Format::Latex => print_latex(&api::comparison_latex(result)),
         other => other.print(result),
     };
     let project = args.changes.values.project(&args.files[0]);

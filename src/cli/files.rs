@@ -121,7 +121,7 @@ pub(crate) fn save_and(
     out_dir: &OutDir,
     tell: impl FnOnce(&str, &[String]),
 ) -> Result<(), Exit> {
-    if let Some(letter) = report::internal::missing_character(&files) {
+    if let Some(letter) = report::missing_character(&files) {
         terminal::eprint(&format!(
             "warning: the PNG charts show `?` for characters that their font lacks, such as `{letter}`; use the SVG files\n"
         ));

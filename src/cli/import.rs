@@ -5,7 +5,7 @@ use crate::exit::Exit;
 use crate::prometheus::{PrometheusArgs, is_address};
 use crate::{interrupt, messages, terminal, work};
 use api::{ImportRequest, Project, Rate, Render, Set, Written, limits};
-use import::internal::NamedMetric;
+use import::NamedMetric;
 use std::fs;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};

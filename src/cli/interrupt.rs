@@ -29,7 +29,7 @@ pub(crate) fn stop_on_signal(progress: &Arc<Progress>) -> Result<(), Exit> {
             crate::plugins::stop();
             std::process::exit(code().into());
         }
-        adapters::plugin::internal::stop_waiting();
+        adapters::plugin::stop_waiting();
         if progress.is_stopped() {
             return;
         }

@@ -7,8 +7,8 @@ use api::Project;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
-use study::internal::{keep_in_commands, plugin_flag};
 use study::shell_line;
+use study::{keep_in_commands, plugin_flag};
 
 /// Those of this command line, which all its projects share.
 static PLUGINS: OnceLock<Vec<Arc<Plugin>>> = OnceLock::new();
@@ -43,7 +43,7 @@ fn name_and_command(text: &str) -> Result<(String, String), String> {
 }
 
 fn timeout(text: &str) -> Result<Duration, String> {
-    let time = Duration::from_nanos(model::internal::parse_duration(text)?.as_nanos());
+    let time = Duration::from_nanos(model::parse_duration(text)?.as_nanos());
     let is_in_range = !time.is_zero() && time <= MAX_TIMEOUT;
     is_in_range
         .then_some(time)

@@ -10,8 +10,8 @@ use api::{
 };
 use clap::ValueEnum;
 use report::Style;
-use report::internal::verbose_page;
 use report::text::page_in;
+use report::verbose_page;
 use std::path::PathBuf;
 use study::objectives::Verdict;
 use study::shell_line;

@@ -8,7 +8,7 @@ use api::disk::Saved;
 use api::{Project, Question};
 use api::{Variant, Written};
 use clap::{Arg, Args};
-use report::internal::{page, verbose_weakest_document};
+use report::{page, verbose_weakest_document};
 use std::path::{Path, PathBuf};
 
 /// The options of a search with the request `Q`. `C` has the flags that change the model.

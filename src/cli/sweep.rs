@@ -14,7 +14,7 @@ use crate::{terminal, work};
 use api::{
     Answer, ErrorKind, PlannedSweep, Progress, Project, Remaining, Render, Set, SweepResult,
 };
-use report::internal::sweep_latex;
+use report::sweep_latex;
 use serde_json::Value as Json;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -149,7 +149,7 @@ fn plan(args: &SweepArgs, project: &Project) -> Result<PlannedSweep, Exit> {
     let plan = || PlannedSweep::new(project, &progress);
     let planned = with_progress(&progress, "checked", || pool.install(plan))?;
     warn(&planned.warnings);
-    api::internal::real_code_of_sweep(&planned).for_each(|sentence| note(sentence));
+    api::real_code_of_sweep(&planned).for_each(|sentence| note(sentence));
     Ok(planned)
 }
 

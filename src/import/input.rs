@@ -6,7 +6,7 @@ use crate::load_tests::{Format, LoadTests};
 use crate::metrics::{self, MetricFiles};
 use crate::notation::{Words, checksum};
 use flate2::bufread::MultiGzDecoder;
-use recordings::internal::spans::{Spans, json, protobuf};
+use recordings::spans::{Spans, json, protobuf};
 use std::collections::BTreeMap;
 use std::io::{BufRead, BufReader, Read};
 

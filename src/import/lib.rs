@@ -36,69 +36,64 @@ use std::io::{self, BufRead};
 use system::System;
 use traces::Traces;
 
-/// What only the other crates of stormglass need. It may change in any release.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::complete::least_work;
-    pub use crate::export::library::{
-        LibraryChange, eureka_change, kafka_change, library_changes, native_name,
+pub use complete::least_work;
+pub use export::library::{
+    LibraryChange, eureka_change, kafka_change, library_changes, native_name,
+};
+pub use metrics::{Catalog, Description, NamedMetric, Redaction};
+use std::collections::BTreeSet;
+pub use system::routes::path_template;
+pub use system::{Question, RecordedUse, UsedResource};
+
+/// What an import finds beside the model.
+#[derive(Default, Debug)]
+pub struct Findings {
+    /// As [`Importer::import_with_steps`] returns them.
+    pub steps: LoadSteps,
+    /// Empty without metrics.
+    pub account: MetricsAccount,
+    /// The formats of the files, in a few words.
+    pub formats: Vec<String>,
+    /// The number of files that could not be read.
+    pub left_out: usize,
+    /// What services had in use while they were recorded.
+    pub in_use: Vec<RecordedUse>,
+    /// What only the user can say, the most important first.
+    pub questions: Vec<Question>,
+    /// By position in [`Imported::measured`]: the name of the workload, where simulated traces have it.
+    pub measured_names: std::collections::BTreeMap<usize, String>,
+    /// Why there are traces, and nothing is measured.
+    pub why_unmeasured: Option<&'static str>,
+    /// The successful requests per second that traces or metrics have counted.
+    pub throughput: f64,
+}
+
+/// What the user has said about the system, and about the names in its files.
+#[derive(Default, Debug)]
+pub struct Hints {
+    /// The metrics of requests.
+    pub metrics: Vec<NamedMetric>,
+    /// By `NAME` or `CALLER/NAME` in code: the service that is called.
+    pub aliases: std::collections::BTreeMap<String, String>,
+    /// Values of the model, which win over the files.
+    pub sets: Vec<model::Set>,
+}
+
+/// An import with hints.
+pub fn import_with_hints(
+    importer: &Importer<'_>,
+    hints: &Hints,
+    sources: Vec<Source<'_>>,
+) -> (Result<Imported, Unreadable>, Findings) {
+    let mut findings = Findings::default();
+    let files = BTreeSet::from_iter(sources.iter().map(|source| source.name.clone()));
+    let imported = crate::model_of(sources, importer, hints, &mut findings);
+    let shown = |error: Unreadable| Unreadable {
+        name: names::shown(&error.name),
+        message: crate::system::said(&error.message, &files),
+        ..error
     };
-    pub use crate::metrics::{Catalog, Description, NamedMetric, Redaction};
-    pub use crate::system::routes::path_template;
-    pub use crate::system::{Question, RecordedUse, UsedResource};
-    use crate::{Imported, Importer, LoadSteps, MetricsAccount, Source, Unreadable, names};
-    use std::collections::BTreeSet;
-
-    /// What an import finds beside the model.
-    #[derive(Default, Debug)]
-    pub struct Findings {
-        /// As [`Importer::import_with_steps`] returns them.
-        pub steps: LoadSteps,
-        /// Empty without metrics.
-        pub account: MetricsAccount,
-        /// The formats of the files, in a few words.
-        pub formats: Vec<String>,
-        /// The number of files that could not be read.
-        pub left_out: usize,
-        /// What services had in use while they were recorded.
-        pub in_use: Vec<RecordedUse>,
-        /// What only the user can say, the most important first.
-        pub questions: Vec<Question>,
-        /// By position in [`Imported::measured`]: the name of the workload, where simulated traces have it.
-        pub measured_names: std::collections::BTreeMap<usize, String>,
-        /// Why there are traces, and nothing is measured.
-        pub why_unmeasured: Option<&'static str>,
-        /// The successful requests per second that traces or metrics have counted.
-        pub throughput: f64,
-    }
-
-    /// What the user has said about the system, and about the names in its files.
-    #[derive(Default, Debug)]
-    pub struct Hints {
-        /// The metrics of requests.
-        pub metrics: Vec<NamedMetric>,
-        /// By `NAME` or `CALLER/NAME` in code: the service that is called.
-        pub aliases: std::collections::BTreeMap<String, String>,
-        /// Values of the model, which win over the files.
-        pub sets: Vec<model::Set>,
-    }
-
-    /// An import with hints.
-    pub fn import(
-        importer: &Importer<'_>,
-        hints: &Hints,
-        sources: Vec<Source<'_>>,
-    ) -> (Result<Imported, Unreadable>, Findings) {
-        let mut findings = Findings::default();
-        let files = BTreeSet::from_iter(sources.iter().map(|source| source.name.clone()));
-        let imported = crate::model_of(sources, importer, hints, &mut findings);
-        let shown = |error: Unreadable| Unreadable {
-            name: names::shown(&error.name),
-            message: crate::system::said(&error.message, &files),
-            ..error
-        };
-        (imported.map_err(shown), findings)
-    }
+    (imported.map_err(shown), findings)
 }
 
 /// Settings that the files cannot provide.
@@ -205,7 +200,7 @@ impl<'a> Importer<'a> {
         &self,
         sources: Vec<Source<'_>>,
     ) -> (Result<Imported, Unreadable>, LoadSteps) {
-        let (imported, findings) = internal::import(self, &Default::default(), sources);
+        let (imported, findings) = import_with_hints(self, &Default::default(), sources);
         (imported, findings.steps)
     }
 
@@ -221,8 +216,8 @@ impl<'a> Importer<'a> {
 fn model_of(
     sources: Vec<Source<'_>>,
     importer: &Importer<'_>,
-    hints: &internal::Hints,
-    findings: &mut internal::Findings,
+    hints: &Hints,
+    findings: &mut Findings,
 ) -> Result<Imported, Unreadable> {
     let (options, steps) = (importer.options, &mut findings.steps);
     let mut inputs = input::Inputs {

@@ -12,13 +12,12 @@
 //! | `language` | a tree to a checked model; the schema | all three |
 //! | `lint` | warnings about a valid model | `types`, `syntax` |
 
-#[doc(hidden)]
-pub mod internal;
 mod language;
 mod lint;
 mod series;
 mod syntax;
 mod types;
+mod views;
 
 pub use language::doubts::{DOUBT, GUESSED_RATE, doubts};
 pub use language::experiment::{
@@ -42,3 +41,4 @@ pub use syntax::sources::Sources;
 pub use syntax::text::decode;
 pub use syntax::yaml::syntax_cause;
 pub use types::*;
+pub use views::*;

@@ -10,18 +10,14 @@ pub mod font;
 pub mod image;
 mod outline;
 
-/// What only the other crates of stormglass need. It may change in any release.
-#[doc(hidden)]
-pub mod internal {
-    /// [`crate::image::svg`] with text as text, which can be edited, and not as shapes.
-    pub fn editable_svg(drawing: &crate::canvas::Canvas, title: &str) -> String {
-        crate::image::svg_of(drawing, title, true)
-    }
+/// [`crate::image::svg`] with text as text, which can be edited, and not as shapes.
+pub fn editable_svg(drawing: &crate::canvas::Canvas, title: &str) -> String {
+    crate::image::svg_of(drawing, title, true)
+}
 
-    /// The first character of a text that the font lacks.
-    pub fn missing_character(text: &str) -> Option<char> {
-        crate::font::missing(text)
-    }
+/// The first character of a text that the font lacks.
+pub fn missing_character(text: &str) -> Option<char> {
+    crate::font::missing(text)
 }
 
 /// The width of a canvas, in pixels.

@@ -70,16 +70,12 @@ mod vectors;
 mod walk;
 mod window;
 
-/// What only the other crates of stormglass need. It may change in any release.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::admission::has_limited_rate;
-    pub use crate::balance::round_robin::start_among;
-    pub use crate::detach::deadline_timers;
-    pub use crate::handover::{close_breakers_of, retire, swap_layer};
-    pub use crate::outlier::members::{forget_instance, set_members};
-    pub use crate::queue::{oldest_since, passed_over_since};
-}
+pub use admission::has_limited_rate;
+pub use balance::round_robin::start_among;
+pub use detach::deadline_timers;
+pub use handover::{close_breakers_of, retire, swap_layer};
+pub use outlier::members::{forget_instance, set_members};
+pub use queue::{oldest_since, passed_over_since};
 
 pub use adaptive::AdaptiveRateLimiter;
 pub use admission::{Admission, Admitted, Arriving};

@@ -28,14 +28,10 @@ pub mod tcc;
 pub mod transaction;
 pub mod two_phase_commit;
 
-/// What only the other crates of stormglass need. It may change in any release.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::broker::backlog::{MessageWait, OpenMessage, sample_backlog};
-    pub use crate::broker::coordinator::{Coordinator, GroupConfig, GroupEvent, GroupProtocol};
-    pub use crate::broker::hosted::{
-        Position, cancel, expire, forget_deliveries, lose_unwritten, renew, truncate, uncommitted,
-    };
-    pub use crate::broker::recovery::{replay, set_stopped};
-    pub use crate::discovery::gossip::alive_since;
-}
+pub use broker::backlog::{MessageWait, OpenMessage, sample_backlog};
+pub use broker::coordinator::{Coordinator, GroupConfig, GroupEvent, GroupProtocol};
+pub use broker::hosted::{
+    Position, cancel, expire, forget_deliveries, lose_unwritten, renew, truncate, uncommitted,
+};
+pub use broker::recovery::{replay, set_stopped};
+pub use discovery::gossip::alive_since;

@@ -1,7 +1,7 @@
 //! Whether a request reads or writes, by its HTTP method or its statement.
 
 use super::Words;
-use model::internal::EndpointKind::{self, IdempotentWrite, Read, Write};
+use model::EndpointKind::{self, IdempotentWrite, Read, Write};
 
 const SQL_WRITES: Words = Words("insert update delete merge upsert");
 /// The commands of Redis, Memcached and MongoDB. Where the effect depends on options, as with MongoDB's `aggregate` or

@@ -5,21 +5,18 @@
 //! rest of `import`, which the first build leaves unoptimised. Keep this crate small, and its entry points free of
 //! generics: generic code is compiled in the crate that calls it.
 
-/// What only `import` needs. It may change in any release.
-#[doc(hidden)]
-#[path = "."]
-pub mod internal {
-    pub mod contention;
-    pub mod crowd;
-    pub mod effects;
-    pub mod k6;
-    pub mod occupancy;
-    pub mod prometheus;
-    pub mod quantiles;
-    pub mod redact;
-    pub mod spans;
-    pub mod status;
-    mod words;
+#![allow(missing_docs, reason = "these items are public only to `import`")]
 
-    pub use words::Words;
-}
+pub mod contention;
+pub mod crowd;
+pub mod effects;
+pub mod k6;
+pub mod occupancy;
+pub mod prometheus;
+pub mod quantiles;
+pub mod redact;
+pub mod spans;
+pub mod status;
+mod words;
+
+pub use words::Words;

@@ -87,106 +87,98 @@ pub fn html(found: &SavedResult, about: &About) -> String {
     }
 }
 
-/// What only the other crates of stormglass need. It may change in any release.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::capacity::designs::{designs_document, designs_files};
-    pub use crate::compare::latex::{ranking_latex, scenarios_latex};
-    pub use crate::compare::ranking::{
-        ranking_charts, ranking_document, ranking_record, ranking_tables,
-    };
-    pub use crate::compare::scenarios::{
-        scenarios_charts, scenarios_document, scenarios_record, scenarios_tables,
-    };
-    pub use crate::explain::diagnosis::diagnosis_document;
-    pub use crate::media::chart::missing_character;
-    pub use crate::media::latex::Latex;
-    pub use crate::run::text::verbose_page;
-    pub use crate::sweep::latex::sweep_latex;
-    pub use crate::weakest::verbose_weakest_document;
+pub use capacity::designs::{designs_document, designs_files};
+pub use compare::latex::{ranking_latex, scenarios_latex};
+pub use compare::ranking::{ranking_charts, ranking_document, ranking_record, ranking_tables};
+pub use compare::scenarios::{
+    scenarios_charts, scenarios_document, scenarios_record, scenarios_tables,
+};
+pub use explain::diagnosis::diagnosis_document;
+pub use media::chart::missing_character;
+pub use media::latex::Latex;
+pub use run::text::verbose_page;
+pub use sweep::latex::sweep_latex;
+pub use weakest::verbose_weakest_document;
 
-    use crate::media::document::Document;
+/// Those of a model's doubts that lead every page, as the terminal shows them.
+pub fn open_questions(doubts: &[String], style: &crate::Style) -> String {
+    let leading = doubts
+        .iter()
+        .filter(|it| crate::words::doubts::is_leading(it));
+    Document::write(|doc| leading.for_each(|it| doc.warning(it))).page(style)
+}
+use media::page::Page;
+use study::fit::FittedValue;
+use style::Tone;
 
-    /// Those of a model's doubts that lead every page, as the terminal shows them.
-    pub fn open_questions(doubts: &[String], style: &crate::Style) -> String {
-        let leading = doubts
-            .iter()
-            .filter(|it| crate::words::doubts::is_leading(it));
-        Document::write(|doc| leading.for_each(|it| doc.warning(it))).page(style)
+/// [`crate::fit::summary`] without a verdict.
+pub fn unjudged_summary(
+    title: &str,
+    values: &[FittedValue],
+    lines: &[String],
+    style: &Style,
+) -> String {
+    crate::fit::judged_summary(title, None, values, lines, style)
+}
+
+/// A heading and the first items of a list, each wrapped; nothing if there are none.
+pub fn short_list(heading: &str, items: &[String], shown: usize, style: &Style) -> String {
+    if items.is_empty() {
+        return String::new();
     }
-    use crate::media::page::Page;
-    use crate::style::{Style, Tone};
-    use study::fit::FittedValue;
-
-    /// [`crate::fit::summary`] without a verdict.
-    pub fn unjudged_summary(
-        title: &str,
-        values: &[FittedValue],
-        lines: &[String],
-        style: &Style,
-    ) -> String {
-        crate::fit::judged_summary(title, None, values, lines, style)
-    }
-
-    /// A heading and the first items of a list, each wrapped; nothing if there are none.
-    pub fn short_list(heading: &str, items: &[String], shown: usize, style: &Style) -> String {
-        if items.is_empty() {
-            return String::new();
+    Page::write(style, |page| {
+        page.line(Tone::Heading, 0, heading);
+        for item in items.iter().take(shown) {
+            page.item(Tone::Plain, 2, item);
         }
-        Page::write(style, |page| {
-            page.line(Tone::Heading, 0, heading);
-            for item in items.iter().take(shown) {
-                page.item(Tone::Plain, 2, item);
-            }
-            page.more(items.len(), shown, "lines");
-        })
-    }
+        page.more(items.len(), shown, "lines");
+    })
+}
 
-    /// A bottleneck's owner and its resource, such as `catalog` and `workers`.
-    pub fn resource(used: &study::capacity::Bottleneck) -> (String, String) {
-        crate::review::words::resource(used)
-    }
+/// A bottleneck's owner and its resource, such as `catalog` and `workers`.
+pub fn resource(used: &study::capacity::Bottleneck) -> (String, String) {
+    crate::review::words::resource(used)
+}
 
-    /// The range of a capacity if it is wide, with some lines below it.
-    pub fn wide_capacity(
-        ranges: Option<&study::assumptions::Ranges>,
-        lines: &[String],
-        style: &Style,
-    ) -> Option<String> {
-        let range = crate::sections::assumptions::wide_capacity(ranges)?;
-        Some(unjudged_summary(&range, &[], lines, style))
-    }
+/// The range of a capacity if it is wide, with some lines below it.
+pub fn wide_capacity(
+    ranges: Option<&study::assumptions::Ranges>,
+    lines: &[String],
+    style: &Style,
+) -> Option<String> {
+    let range = crate::sections::assumptions::wide_capacity(ranges)?;
+    Some(unjudged_summary(&range, &[], lines, style))
+}
 
-    /// A rate as reports write it.
-    pub fn rate(per_second: f64) -> String {
-        crate::units::rate(per_second)
-    }
+/// A rate as reports write it.
+pub fn rate(per_second: f64) -> String {
+    crate::units::rate(per_second)
+}
 
-    /// A document as a report.
-    pub fn html(document: &Document, title: Option<&str>) -> String {
-        document.html(&crate::media::html::About {
-            title: title.map(str::to_owned),
-            manifest: None,
-        })
-    }
+/// A document as a report.
+pub fn document_html(document: &Document, title: Option<&str>) -> String {
+    document.html(&crate::media::html::About {
+        title: title.map(str::to_owned),
+        manifest: None,
+    })
+}
 
-    /// A document for the terminal.
-    pub fn page(document: &Document, style: &Style) -> String {
-        document.page(style)
-    }
+/// A document for the terminal.
+pub fn page(document: &Document, style: &Style) -> String {
+    document.page(style)
+}
 
-    pub use crate::explain::chart::diagnosis_files;
+pub use explain::chart::diagnosis_files;
 
-    /// The group of the known answers that only repeat an input of their model.
-    pub const REPEATED_INPUT: &str = crate::validation::REPEATED_INPUT;
+/// The group of the known answers that only repeat an input of their model.
+pub const REPEATED_INPUT: &str = crate::validation::REPEATED_INPUT;
 
-    /// Notes as paragraphs of Markdown, each after an empty line, in which users' names stay text.
-    pub fn markdown_notes(notes: &[String]) -> String {
-        let paragraph =
-            |note: &String| crate::media::document::Document::write(|doc| doc.say(note)).markdown();
-        notes
-            .iter()
-            .map(|note| format!("\n{}", paragraph(note)))
-            .collect()
-    }
+/// Notes as paragraphs of Markdown, each after an empty line, in which users' names stay text.
+pub fn markdown_notes(notes: &[String]) -> String {
+    let paragraph =
+        |note: &String| crate::media::document::Document::write(|doc| doc.say(note)).markdown();
+    notes
+        .iter()
+        .map(|note| format!("\n{}", paragraph(note)))
+        .collect()
 }

@@ -31,15 +31,11 @@ pub use stopping::next_check;
 pub use student::{student_t_quantile, student_t_two_sided};
 pub use warmup::{Truncation, mser, mser5};
 
-/// What only the other crates of stormglass need. It may change in any release.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::total_effects::total_effects;
-    pub use crate::transient::{Reading, Transient};
-    pub use crate::variance_shares::{Factor, Share, variance_shares};
+pub use total_effects::total_effects;
+pub use transient::{Reading, Transient};
+pub use variance_shares::{Factor, Share, variance_shares};
 
-    /// The sum of the values of a histogram that are above this one, to within 0.1 %.
-    pub fn sum_above(histogram: &crate::Histogram, value: u64) -> u128 {
-        histogram.sum_above(value)
-    }
+/// The sum of the values of a histogram that are above this one, to within 0.1 %.
+pub fn sum_above(histogram: &crate::Histogram, value: u64) -> u128 {
+    histogram.sum_above(value)
 }

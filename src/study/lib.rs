@@ -55,115 +55,111 @@ pub use trials::time_limit::TimeLimit;
 pub use trials::trace;
 pub use trials::variant::{Variant, Variant as Replicator};
 
-/// What only the other crates of stormglass need. It may change in any release.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::diagnosis::content::diagnosis::*;
-    pub use crate::diagnosis::content::fix_table::*;
-    pub use crate::diagnosis::diagnose;
-    pub use crate::diagnosis::figure::Figure as IncidentFigure;
-    pub use crate::measure::exhausted::{QUEUEING, SATURATED};
-    pub use crate::measure::figures::times::Statistic;
-    pub use crate::measure::key::{Figure, Kind, MetricKey};
-    pub use crate::measure::objectives::{
-        compliance::{at_stake, holds},
-        doubt::limit_note,
-    };
-    pub use crate::measure::recovery::falls_short;
-    pub use crate::measure::sample::latency_ceiling;
-    pub use crate::record::assumptions::{BOTTLENECK, CAPACITY, WIDE_RANGE};
-    pub use crate::record::columns::{Column, Scope, column, components};
-    pub use crate::record::limits::Origin;
-    pub use crate::record::mechanism::Mechanism;
-    pub use crate::record::profile::Population;
-    pub use crate::record::replication::of_maximum;
-    pub use crate::record::settings::utilized_resource;
-    pub use crate::search::assumptions::limit::{FirstLimit, Limits, first_limit};
-    pub use crate::search::bottleneck::is_short;
-    pub use crate::search::capacity::question::CapacityQuestion;
-    pub use crate::search::compare::{
-        context::{DecisionContext, Described},
-        ranking::{RankedSetting, Ranking},
-        scenarios::{PlannedRow, ScenarioTable, TableColumn, TableRow},
-        timeline::SettingTimeline,
-    };
-    pub use crate::search::cure::internal::*;
-    pub use crate::search::review::{
-        forecast::{Forecast, ForecastFile, WorkloadForecast},
-        growth::growth_rates,
-        timeline::*,
-    };
-    pub use crate::search::shell::{command_line, keep_in_commands, kept_flags, plugin_flag};
-    pub use crate::search::sweep::design::SweepDesign;
-    pub use crate::search::sweep::differences::{CellDifference, baselines};
-    pub use crate::search::sweep::effects::{Effects, MetricEffects, NoEffects};
-    pub use crate::search::sweep::engine::check_metrics;
-    pub use crate::search::sweep::ranking::SweepRanking;
-    pub use crate::search::tune::policies::tune_policies;
-    pub use crate::search::weakest::record::{missed_as_written, single_points};
-    pub use crate::search::weakest::tipping::{
-        AsWritten, BlamedSetting, TippingDetail, TippingRelief, detail, unmeasured,
-    };
-    pub use crate::trials::changed::changed_paths;
-    pub use crate::trials::fairness::changes_conditions;
-    pub use crate::trials::ranking::{
-        Criterion, Evidence, Lead, Placing, RankInput, Rationale, TradeOff,
-    };
-    pub use crate::trials::trace::follow::is_lost_in_network;
-    pub use model::DOUBT;
-    pub use model::internal::{INCOMPLETE, OPEN_QUESTION};
+pub use diagnosis::content::diagnosis::*;
+pub use diagnosis::content::fix_table::*;
+pub use diagnosis::diagnose;
+pub use diagnosis::figure::Figure as IncidentFigure;
+pub use measure::exhausted::{QUEUEING, SATURATED};
+pub use measure::figures::times::Statistic;
+pub use measure::key::{Figure, Kind, MetricKey};
+pub use measure::objectives::{
+    compliance::{at_stake, holds},
+    doubt::limit_note,
+};
+pub use measure::recovery::falls_short;
+pub use measure::sample::latency_ceiling;
+pub use model::DOUBT;
+pub use model::{INCOMPLETE, OPEN_QUESTION};
+pub use record::assumptions::{BOTTLENECK, CAPACITY, WIDE_RANGE};
+pub use record::columns::{Column, Scope, column, components};
+pub use record::limits::Origin;
+pub use record::mechanism::Mechanism;
+pub use record::profile::Population;
+pub use record::replication::of_maximum;
+pub use record::settings::utilized_resource;
+pub use search::assumptions::limit::{FirstLimit, Limits, first_limit};
+pub use search::bottleneck::is_short;
+pub use search::capacity::question::CapacityQuestion;
+pub use search::compare::{
+    context::{DecisionContext, Described},
+    ranking::{RankedSetting, Ranking},
+    scenarios::{PlannedRow, ScenarioTable, TableColumn, TableRow},
+    timeline::SettingTimeline,
+};
+pub use search::cure::{
+    Decision, confirm_triggers, diagnose_and_cure, with_border, with_given, with_profile,
+};
+pub use search::review::{
+    forecast::{Forecast, ForecastFile, WorkloadForecast},
+    growth::growth_rates,
+    timeline::*,
+};
+pub use search::shell::{command_line, keep_in_commands, kept_flags, plugin_flag};
+pub use search::sweep::design::SweepDesign;
+pub use search::sweep::differences::{CellDifference, baselines};
+pub use search::sweep::effects::{Effects, MetricEffects, NoEffects};
+pub use search::sweep::engine::check_metrics;
+pub use search::sweep::ranking::SweepRanking;
+pub use search::tune::policies::tune_policies;
+pub use search::weakest::record::{missed_as_written, single_points};
+pub use search::weakest::tipping::{
+    AsWritten, BlamedSetting, TippingDetail, TippingRelief, detail, unmeasured,
+};
+pub use trials::changed::changed_paths;
+pub use trials::fairness::changes_conditions;
+pub use trials::ranking::{Criterion, Evidence, Lead, Placing, RankInput, Rationale, TradeOff};
+pub use trials::trace::follow::is_lost_in_network;
 
-    /// Tells the host what is being done, in work whose number of runs is not known in advance.
-    pub fn begin_open_part(progress: &crate::Progress, what: &str) {
-        progress.begin_open_part(what);
-    }
+/// Tells the host what is being done, in work whose number of runs is not known in advance.
+pub fn begin_open_part(progress: &crate::Progress, what: &str) {
+    progress.begin_open_part(what);
+}
 
-    /// What the record of a stopped search says.
-    pub fn why_stopped(progress: &crate::Progress) -> String {
-        progress.why_stopped()
-    }
+/// What the record of a stopped search says.
+pub fn why_stopped(progress: &crate::Progress) -> String {
+    progress.why_stopped()
+}
 
-    /// The range of the capacity of an imported model, before it is sized.
-    pub fn ranges_of(record: &crate::size::Size) -> Option<&crate::assumptions::Ranges> {
-        record.assumptions.as_ref()
-    }
+/// The range of the capacity of an imported model, before it is sized.
+pub fn ranges_of(record: &crate::size::Size) -> Option<&crate::assumptions::Ranges> {
+    record.assumptions.as_ref()
+}
 
-    /// Sets that range.
-    pub fn set_ranges(record: &mut crate::size::Size, ranges: Option<crate::assumptions::Ranges>) {
-        record.assumptions = ranges;
-    }
+/// Sets that range.
+pub fn set_ranges(record: &mut crate::size::Size, ranges: Option<crate::assumptions::Ranges>) {
+    record.assumptions = ranges;
+}
 
-    /// Why the answer of `tune` is first. Each setting is given by its labels.
-    pub fn decision_of(record: &crate::tune::Tune) -> Option<&Rationale<Vec<Option<String>>>> {
-        record.decision.as_ref()
-    }
+/// Why the answer of `tune` is first. Each setting is given by its labels.
+pub fn decision_of(record: &crate::tune::Tune) -> Option<&Rationale<Vec<Option<String>>>> {
+    record.decision.as_ref()
+}
 
-    /// The scenario of the model that ranks ahead of the answer of `tune`.
-    pub fn better_scenario(record: &crate::tune::Tune) -> Option<&str> {
-        record.better_scenario.as_deref()
-    }
+/// The scenario of the model that ranks ahead of the answer of `tune`.
+pub fn better_scenario(record: &crate::tune::Tune) -> Option<&str> {
+    record.better_scenario.as_deref()
+}
 
-    /// What stands beside the fixes in their table; `None` if none was sought, or in a folder of an older version.
-    pub fn table_of(search: &crate::explain::CureSearch) -> Option<&FixTable> {
-        search.table.as_ref()
-    }
+/// What stands beside the fixes in their table; `None` if none was sought, or in a folder of an older version.
+pub fn table_of(search: &crate::explain::CureSearch) -> Option<&FixTable> {
+    search.table.as_ref()
+}
 
-    /// The user's own changes that are no fixes.
-    pub fn declined(search: &crate::explain::CureSearch) -> &[crate::explain::Cure] {
-        &search.declined
-    }
+/// The user's own changes that are no fixes.
+pub fn declined(search: &crate::explain::CureSearch) -> &[crate::explain::Cure] {
+    &search.declined
+}
 
-    /// The row of a fix in that table.
-    pub fn row_of(fix: &crate::explain::Cure) -> &FixRow {
-        &fix.row
-    }
+/// The row of a fix in that table.
+pub fn row_of(fix: &crate::explain::Cure) -> &FixRow {
+    &fix.row
+}
 
-    /// The explanation of a run and its diagnosis, for the work of one of them.
-    pub fn explain_and_diagnose(
-        record: &crate::record::RunRecord,
-    ) -> (crate::explain::Explanation, Diagnosis) {
-        crate::diagnosis::explain_and_diagnose(record)
-    }
+/// The explanation of a run and its diagnosis, for the work of one of them.
+pub fn explain_and_diagnose(
+    record: &crate::record::RunRecord,
+) -> (crate::explain::Explanation, Diagnosis) {
+    crate::diagnosis::explain_and_diagnose(record)
 }
 
 /// Explains a run from its record: what went wrong, and why. Nothing is simulated.

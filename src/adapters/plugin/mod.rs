@@ -14,7 +14,7 @@ use balancer::PluginBalancer;
 use layer::PluginLayer;
 use object::Object;
 use policy::config::{CustomConfig, Role};
-use policy::custom::balancer::internal::with_closure;
+use policy::custom::balancer::with_closure;
 use policy::custom::balancer::{CustomBalancer, CustomBalancerConfig};
 use policy::custom::{Custom, Registry, Settings};
 use process::Process;
@@ -24,11 +24,7 @@ use std::fmt;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 
-/// For the other crates of stormglass; it may change in any version.
-#[doc(hidden)]
-pub mod internal {
-    pub use super::process::stop_waiting;
-}
+pub use process::stop_waiting;
 
 /// A program, and its running processes.
 #[derive(Debug)]

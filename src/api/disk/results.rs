@@ -6,9 +6,9 @@ use crate::{Capacities, RankedComparison};
 use crate::{Progress, Render, RunResult, Set, SweepResult};
 use serde::Serialize;
 use std::path::{Path, PathBuf};
+use study::SweepDesign;
 use study::explain::Explanation;
 use study::folder::{SavedResult, migrated, read, read_record, read_result, results};
-use study::internal::SweepDesign;
 use study::sweep::{Cell, CellStore, Outline};
 use study::{Contents, OutDir, PlannedOutput, ResultKind, WrittenFiles};
 

@@ -3,13 +3,13 @@
 use super::{QUANTILES, Quantile, TAIL_PROBABILITY, TOLERANCE, Traced};
 use crate::{Render, Style};
 use model::Model;
-use report::internal::REPEATED_INPUT;
+use report::REPEATED_INPUT;
 use schemars::JsonSchema;
 use serde::{Serialize, Serializer};
 use stats::{Interval, share_interval};
-use study::internal::{Figure, Statistic};
 use study::record::RunRecord;
 use study::validation::{CheckedFigure, KnownAnswer};
+use study::{Figure, Statistic};
 use study::{Options, Progress, StudyError};
 
 /// The number of simulated requests of each kind that makes quantiles comparable.
@@ -74,8 +74,7 @@ impl Agreement {
 
     /// Its page as Markdown, with the sources.
     pub fn markdown(&self) -> String {
-        report::validation::markdown(&self.shown())
-            + &report::internal::markdown_notes(&self.undecided)
+        report::validation::markdown(&self.shown()) + &report::markdown_notes(&self.undecided)
     }
 
     /// The figures, with those that repeat an input in a group of their own at the end.

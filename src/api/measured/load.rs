@@ -6,8 +6,8 @@ use clock::{Duration, Instant};
 use import::{Pace, StepRequests};
 use model::{Distribution, Model, RateProfile, RateSegment, Source};
 use stats::{Interval, Summary, share_interval};
+use study::Figure;
 use study::fit::MeasuredLoad;
-use study::internal::Figure;
 use study::validation::KnownAnswer;
 
 /// The simulated requests of a step that make its figures comparable.

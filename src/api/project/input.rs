@@ -3,7 +3,7 @@
 use super::{Project, normalized};
 use crate::error::diagnostics;
 use crate::{Diagnostic, Error, Progress};
-use model::internal::has_section;
+use model::has_section;
 use model::{Experiment, Loaded, Report, Set, Template, UsedColumn};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -124,7 +124,7 @@ impl Project {
             sets.extend(experiment.into_iter().flat_map(|it| it.set));
             let template = self.list_files(input.template, &names);
             if let Ok(loaded) = template.loaded(&sets) {
-                model::internal::valid_scenarios(&template, &loaded);
+                model::valid_scenarios(&template, &loaded);
             }
             files.push(input.file);
         }

@@ -105,8 +105,7 @@ impl Project {
         let metrics = &shared.outline.metrics;
         let (options, mut results) = (Options::default(), Vec::new());
         for cell @ Cell { key, .. } in &cells {
-            let model =
-                model::internal::model_of_cell(&template, &shared.outline.sets(cell))?.model;
+            let model = model::model_of_cell(&template, &shared.outline.sets(cell))?.model;
             // One key is enough to tell other code or other files.
             if results.is_empty()
                 && cell_key(model.clone(), metrics, &replications, &self.program) != *key

@@ -60,7 +60,7 @@ impl Capacities {
     fn document(&self) -> Document {
         match self.designs()[..] {
             [(_, only)] => report::capacity_document(only),
-            ref all => report::internal::designs_document(all),
+            ref all => report::designs_document(all),
         }
     }
 }
@@ -121,7 +121,7 @@ impl Question for CapacitiesRequest {
 
 impl Render for Capacities {
     fn page(&self, style: &Style) -> String {
-        report::internal::page(&self.document(), style)
+        report::page(&self.document(), style)
     }
 
     fn markdown(&self) -> Option<String> {
@@ -129,10 +129,10 @@ impl Render for Capacities {
     }
 
     fn files(&self) -> Result<Vec<File>, Error> {
-        Ok(report::internal::designs_files(&self.designs())?)
+        Ok(report::designs_files(&self.designs())?)
     }
 
     fn report(&self, title: Option<&str>) -> Option<String> {
-        Some(report::internal::html(&self.document(), title))
+        Some(report::document_html(&self.document(), title))
     }
 }

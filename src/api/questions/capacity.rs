@@ -5,11 +5,11 @@ use crate::range::{self, CapacityRange};
 use crate::request::request;
 use crate::values::values;
 use crate::{Answer, Destination, Error, Job, Project, Question, Set, Share, Written, limits};
+use study::CapacityQuestion;
 use study::Loss;
 use study::TimeLimit;
 use study::assumptions::Assumed;
 use study::capacity::{Capacity, CapacityPlan};
-use study::internal::CapacityQuestion;
 
 /// The width of the interval around a capacity, unless the request has one.
 pub const DEFAULT_WITHIN: &str = "2%";
@@ -23,7 +23,7 @@ pub(super) fn calm_if(is_calm: bool, input: &Input, mut sets: Vec<Set>) -> Resul
     if is_calm {
         // These go first, since they may name an instance that other sets have taken away.
         sets.push(Set::new("faults", "[]"));
-        sets.extend(model::internal::without_faults(&input.model(&sets)?.model));
+        sets.extend(model::without_faults(&input.model(&sets)?.model));
     }
     Ok(sets)
 }
@@ -115,7 +115,7 @@ impl Question for CapacityRequest {
                 range.add_to(&mut ranges, Some(&record), &loaded);
                 record.assumptions = ranges;
             }
-            if model::internal::has_faults(&loaded.model) {
+            if model::has_faults(&loaded.model) {
                 record.warnings.push(OWN_FAULTS.to_owned());
             }
             let is_precise = record.precise || !needs_precision;

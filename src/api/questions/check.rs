@@ -6,8 +6,8 @@ use crate::request::request;
 use crate::{
     Answer, Diagnostic, Error, Job, PlannedSweep, Progress, Project, Question, Render, Style,
 };
-use model::internal::{has_section, warning_in_scenarios};
 use model::{Loaded, Model, Part, Place, Scenario, Set};
+use model::{has_section, warning_in_scenarios};
 use schemars::JsonSchema;
 use serde::Serialize;
 
@@ -203,7 +203,7 @@ impl Render for CheckResult {
         let widths = self.places.iter().map(|one| one.instance.len());
         let width = widths.max().unwrap_or(0);
         let places: String = self.places.iter().map(|one| one.line(width)).collect();
-        let open = report::internal::open_questions(&self.doubts, style);
+        let open = report::open_questions(&self.doubts, style);
         format!(
             "{open}{}: valid{warnings}\n{places}{assumed}{lines}",
             self.file

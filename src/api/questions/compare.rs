@@ -9,9 +9,9 @@ use crate::{Set, Variant, Written, limits};
 use itertools::{Itertools, chain};
 use model::{Loaded, Model};
 use std::path::{Path, PathBuf};
+use study::Ranking;
 use study::assumptions::{Assumed, of_comparison};
 use study::compare::{ComparePlan, Comparison, Correction, Precision, Setting};
-use study::internal::Ranking;
 
 /// Replications when neither the model nor the request gives a number.
 const REPLICATIONS: u32 = 10;

@@ -18,8 +18,8 @@ use study::TimeLimit;
 use study::advice::ModelFile;
 use study::cure::CurePlan;
 use study::explain::{CureOutcome, CureSearch, Explanation, Price};
-use study::internal::{Decision, changes_conditions, with_border, with_given};
-use study::internal::{Diagnosis, confirm_triggers, diagnose, diagnose_and_cure, with_profile};
+use study::{Decision, changes_conditions, with_border, with_given};
+use study::{Diagnosis, confirm_triggers, diagnose, diagnose_and_cure, with_profile};
 
 request! {
     /// Runs the model, explains why requests failed, and searches for fixes. [`DiagnoseRequest`] adds the root causes.
@@ -72,13 +72,13 @@ impl DiagnoseResult {
     }
 
     fn document(&self) -> report::Document {
-        report::internal::diagnosis_document(&self.explanation, &self.diagnosis, self.verbose)
+        report::diagnosis_document(&self.explanation, &self.diagnosis, self.verbose)
     }
 }
 
 impl Render for DiagnoseResult {
     fn page(&self, style: &Style) -> String {
-        report::internal::page(&self.document(), style)
+        report::page(&self.document(), style)
     }
 
     fn markdown(&self) -> Option<String> {
@@ -86,7 +86,7 @@ impl Render for DiagnoseResult {
     }
 
     fn files(&self) -> Result<Vec<File>, Error> {
-        let chart = report::internal::diagnosis_files(&self.diagnosis, &self.explanation)?;
+        let chart = report::diagnosis_files(&self.diagnosis, &self.explanation)?;
         Ok([self.explanation.files()?, chart].concat())
     }
 }
@@ -205,7 +205,7 @@ impl ExplainRequest {
             }
         };
         // A scenario can remove what `sets` change. The explanation does not depend on it.
-        let (scenarios, invalid) = model::internal::valid_scenarios(&input.template, &loaded);
+        let (scenarios, invalid) = model::valid_scenarios(&input.template, &loaded);
         let given = if self.no_cures {
             Vec::new()
         } else {
@@ -346,7 +346,7 @@ fn with_native_names(mut diagnosis: Diagnosis) -> Diagnosis {
     {
         let preset = limit.origin.preset.as_deref();
         limit.known_as = preset
-            .and_then(|preset| import::internal::native_name(preset, &limit.key))
+            .and_then(|preset| import::native_name(preset, &limit.key))
             .map(str::to_owned);
     }
     diagnosis

@@ -10,9 +10,9 @@ use crate::project::Input;
 use crate::values::values;
 use crate::{Error, Set, Variant};
 use itertools::{Itertools, chain};
-use model::internal::{has_faults, without_faults};
 use model::{Model, Scenario};
-use study::internal::{DecisionContext, Described, changed_paths, changes_conditions};
+use model::{has_faults, without_faults};
+use study::{DecisionContext, Described, changed_paths, changes_conditions};
 
 /// The name that stands for the model itself and all its scenarios.
 const ALL: &str = "all";

@@ -6,15 +6,15 @@ use crate::request::request;
 use crate::values::values;
 use crate::{Error, File, Job, Project, Question, Render, Style};
 use itertools::{Itertools, chain};
-use report::internal::{Latex, ranking_charts, ranking_document, ranking_latex, ranking_tables};
-use report::internal::{ranking_record, scenarios_record};
-use report::internal::{scenarios_charts, scenarios_document, scenarios_latex, scenarios_tables};
+use report::{Latex, ranking_charts, ranking_document, ranking_latex, ranking_tables};
+use report::{ranking_record, scenarios_record};
+use report::{scenarios_charts, scenarios_document, scenarios_latex, scenarios_tables};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::mem::take;
 use study::compare::{Comparison, SettingRecord};
-use study::internal::{DecisionContext, Ranking, ScenarioTable, command_line};
+use study::{DecisionContext, Ranking, ScenarioTable, command_line};
 
 request! {
     /// What `stormglass compare` does: compares settings, ranks them, and says which to take.
@@ -229,7 +229,7 @@ impl Render for RankedComparison {
             Some(table) => scenarios_document(table, added, verbose),
             None => ranking_document(&shown.comparison, &shown.ranking, added, verbose),
         };
-        report::internal::page(&document, style)
+        report::page(&document, style)
     }
 
     fn markdown(&self) -> Option<String> {
@@ -249,6 +249,6 @@ impl Render for RankedComparison {
     }
 
     fn report(&self, title: Option<&str>) -> Option<String> {
-        Some(report::internal::html(&self.record(true), title))
+        Some(report::document_html(&self.record(true), title))
     }
 }

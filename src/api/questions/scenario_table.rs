@@ -7,7 +7,7 @@ use crate::project::{Input, ranges};
 use crate::{Answer, Error, Job, Set};
 use itertools::chain;
 use study::assumptions::{Assumed, of_comparison};
-use study::internal::{PlannedRow, Ranking, ScenarioTable, command_line};
+use study::{PlannedRow, Ranking, ScenarioTable, command_line};
 
 impl CompareRequest {
     /// Compares the `cells` of a layout; all have the changes `sets`.

@@ -80,9 +80,9 @@ impl Question for SizeRequest {
             if let Some(range) = &range {
                 let mut ranges = Ranges::untried(&[Assumed::new(&input.template, &sets, &loaded)]);
                 range.add_to(&mut ranges, None, &loaded);
-                study::internal::set_ranges(&mut record, ranges);
+                study::set_ranges(&mut record, ranges);
             }
-            if model::internal::has_faults(&loaded.model) {
+            if model::has_faults(&loaded.model) {
                 record.warnings.push(super::capacity::OWN_FAULTS.to_owned());
             }
             record

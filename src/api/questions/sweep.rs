@@ -12,8 +12,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, PoisonError};
 use study::Options;
+use study::SweepDesign;
 use study::folder::{SavedResult, SweepFolder};
-use study::internal::SweepDesign;
 use study::objectives::Compliance;
 use study::record::Estimate;
 use study::sweep::{Cell, CellResult, Cells, Figure, Forecast, MemoryCells};
@@ -89,7 +89,7 @@ impl PlannedSweep {
             }
             PlanError::Points(_) => Error::input(error).in_file(&project.file),
         })?;
-        let named_metrics = study::internal::check_metrics(&plan);
+        let named_metrics = study::check_metrics(&plan);
         named_metrics.map_err(|error| Error::from(error).in_file(&project.file))?;
         // Reading the model of every cell again takes long, so only the range of a capacity is worth it.
         let (outline, template) = (&plan.outline, template?);
@@ -98,7 +98,7 @@ impl PlannedSweep {
             .first()
             .into_iter()
             .chain(outline.cells.last());
-        let model_of = |cell| model::internal::model_of_cell(&template, &outline.sets(cell));
+        let model_of = |cell| model::model_of_cell(&template, &outline.sets(cell));
         let mut models = Vec::from_iter(ends.flat_map(model_of));
         if let Some(range) = models.first().and_then(CapacityRange::as_imported) {
             let mut all = outline.cells.iter().flat_map(model_of);

@@ -79,7 +79,7 @@ impl Question for TuneRequest {
                 Some(experiment) => {
                     study::tune::tune(template, &loaded, file, experiment, &plan, progress)
                 }
-                None => study::internal::tune_policies(template, &loaded, file, &plan, progress),
+                None => study::tune_policies(template, &loaded, file, &plan, progress),
             };
             let mut record = record.map_err(|error| match error {
                 StudyError::InvalidModel(report) => report.into(),

@@ -6,7 +6,7 @@ use crate::values::split_outside_brackets;
 use crate::{Agreement, Answer, Error, ErrorKind, Job, Project, Question};
 use model::{Model, Set};
 use std::path::PathBuf;
-use study::internal::Figure;
+use study::Figure;
 use study::validation::{CheckedFigure, KnownAnswer};
 use study::{Options, Progress, StudyError};
 

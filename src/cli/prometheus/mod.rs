@@ -6,7 +6,7 @@ use crate::exit::Exit;
 use client::{Client, Failure};
 use flate2::write::GzEncoder;
 use import::MetricQuery;
-use import::internal::{Catalog, Description, NamedMetric, Redaction};
+use import::{Catalog, Description, NamedMetric, Redaction};
 use indicatif::{ProgressBar, ProgressStyle};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;

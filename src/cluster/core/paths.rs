@@ -11,9 +11,7 @@ use super::id::{ReplicaId, RevisionId};
 use super::instance::{Instance, held, meter};
 use clock::Instant;
 use engine::TimerClass;
-use model::internal::{
-    Action, actions, balancer_options, disruption, has_action, passes_on_failures,
-};
+use model::{Action, actions, balancer_options, disruption, has_action, passes_on_failures};
 use model::{
     Distribution, Link, Model, Network, Policy, PolicyId, Scheduling, Service, Source, Target,
     Threading, Workload,

@@ -5,7 +5,7 @@ use super::verification::Verification;
 use crate::core::{SlotId, WatchTarget, sampler};
 use clock::Instant;
 use engine::Sampler;
-use model::internal::{DeploymentOptions, PushPlan, consumers_of};
+use model::{DeploymentOptions, PushPlan, consumers_of};
 use model::{Detector, Model, RollbackMode, Strategy, Verify};
 use protocol::deploy::{Rollback, Signal};
 use std::collections::BTreeSet;

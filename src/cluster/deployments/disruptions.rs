@@ -4,7 +4,7 @@ use super::lifecycle::Lifecycle;
 use super::{Deployments, Timer, current};
 use crate::core::{Core, SlotId, Succession};
 use clock::Duration;
-use model::internal::Disruption;
+use model::Disruption;
 
 /// How long `kubectl drain` 1.34 waits before it asks again for an eviction that a budget has refused.
 const EVICTION_RETRY: Duration = Duration::from_secs(5);

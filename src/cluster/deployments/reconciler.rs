@@ -11,10 +11,8 @@ use super::strategies::Rollout;
 use super::{Deployments, current, standby};
 use crate::core::{Core, SlotId, Succession};
 use clock::{Duration, Instant};
-use model::internal::{
-    ReconcilerSettings, instance_sets, keeps_identity_from, reconciler_settings,
-};
 use model::{Discovery, Model, Shutdown, Strategy};
+use model::{ReconcilerSettings, instance_sets, keeps_identity_from, reconciler_settings};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 

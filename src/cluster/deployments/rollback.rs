@@ -9,7 +9,7 @@ use crate::core::{Core, Notice, QueueControl, SlotId};
 use crate::facts::DeploymentFact;
 use clock::Duration;
 use model::Strategy;
-use model::internal::StrategyOptions;
+use model::StrategyOptions;
 use protocol::deploy::{End, Next, Task, canaries};
 
 /// The time between two checks whether all instances have a configuration, or all callers know the instances.

@@ -5,7 +5,7 @@ use super::{Deployments, Phase, Timer, current, standby};
 use crate::core::{Core, SlotId};
 use clock::{Duration, Instant};
 use model::Strategy;
-use model::internal::StrategyOptions;
+use model::StrategyOptions;
 use protocol::deploy::{RollingUpdate, canaries};
 
 /// A rollout in progress, of a new version or back to the previous one.

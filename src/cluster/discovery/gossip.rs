@@ -5,8 +5,8 @@ use super::{Message, ServiceDiscovery, TimerKind, purpose};
 use crate::core::{Address, Core, InstanceId, Reach, SlotId};
 use clock::Instant;
 use engine::Keyed;
+use protocol::alive_since;
 use protocol::discovery::{Gossip, GossipAction, GossipConfig, GossipTimer};
-use protocol::internal::alive_since;
 
 /// One member of the group of a service.
 #[derive(Debug)]

@@ -9,7 +9,7 @@ use crate::core::{Address, Core, InstanceId, Reach, SlotId};
 use crate::facts::DiscoveryFact;
 use clock::{Duration, Instant};
 use engine::{Bits, Keyed};
-use model::internal::Eureka;
+use model::Eureka;
 use protocol::discovery::{
     LeaseAction, LeaseHolder, Registry, RegistryConfig, Subscriber, SubscriberAction,
     SubscriberConfig, SubscriberTimer, Terms,

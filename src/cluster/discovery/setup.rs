@@ -12,8 +12,8 @@ use super::view::{View, ViewSource};
 use crate::core::{Address, Caller, Core, DrawNumbers};
 use clock::{Duration, Instant};
 use engine::stream_key;
-use model::internal::{balancer_options, discovery_preset, eureka, phantom_clients};
 use model::{Discovery, Gossip, Lease, Model, ServiceId};
+use model::{balancer_options, discovery_preset, eureka, phantom_clients};
 use protocol::discovery::{
     GossipConfig, HealthCheckConfig, HealthChecker, LeaseHolder, RegistryConfig, Subscriber, Terms,
 };

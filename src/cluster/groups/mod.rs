@@ -92,7 +92,7 @@ impl Groups {
             if let Some(settings) = &service.replication {
                 let first_replica = groups.replicas.next_id();
                 let (group, size) = (groups.groups.len() as u32, service.instances);
-                let is_consul = model::internal::is_consul_server(model, number);
+                let is_consul = model::is_consul_server(model, number);
                 for node in 0..size {
                     let path = format!("services.{}.{node}", service.name);
                     let stream = |of| Stream::new(stream_key(seed, replication, &path, of));

@@ -5,7 +5,7 @@ use super::{Body, Packet, Queues, Timer};
 use crate::core::{Address, Core, SlotId};
 use clock::{Duration, Instant};
 use protocol::broker::{Action, Broker, Consumer, Group};
-use protocol::internal::{cancel, expire, renew};
+use protocol::{cancel, expire, renew};
 use std::collections::VecDeque;
 
 /// A queue, and one of its brokers.

@@ -9,7 +9,7 @@ use crate::core::{Address, Core, Reach, SlotId};
 use clock::Instant;
 use engine::{Bits, Keyed};
 use protocol::broker::Group;
-use protocol::internal::{Coordinator, GroupEvent};
+use protocol::{Coordinator, GroupEvent};
 
 impl Queues {
     /// Creates the consumers of a queue. Those that run have formed their groups at a random time before the run.

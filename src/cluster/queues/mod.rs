@@ -254,7 +254,7 @@ impl Queues {
         self.do_work(core);
     }
 
-    /// See [`crate::internal::unhandled_messages`].
+    /// See [`crate::unhandled_messages`].
     pub(crate) fn unhandled(&self) -> Vec<(usize, usize, Instant)> {
         let each = self.ledger.entries().flat_map(|record| {
             let groups = 0..self.queues[record.queue as usize].groups.len() as u32;
@@ -270,7 +270,7 @@ impl Queues {
         each.collect()
     }
 
-    /// See [`crate::internal::truncated_messages`].
+    /// See [`crate::truncated_messages`].
     pub(crate) fn truncated(&self, queue: usize) -> u64 {
         self.queues[queue].truncated
     }

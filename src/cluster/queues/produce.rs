@@ -6,7 +6,7 @@ use super::setup::HostedQueue;
 use super::{Body, Queues, Timer, Work};
 use crate::core::{Address, Core, NO_KEY, Origin, SlotId, StepId, TimerHandle};
 use crate::span;
-use model::internal::{BatchingProducer, Partitioner};
+use model::{BatchingProducer, Partitioner};
 use policy::Outcome;
 use protocol::broker::{self, Message, Publish};
 use std::collections::BTreeMap;

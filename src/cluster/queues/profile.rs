@@ -5,7 +5,7 @@ use super::events::Job;
 use crate::cause::{ChainId, Detail};
 use crate::core::{Core, Sampled, Snapshot, Subject, TaskId};
 use clock::Instant;
-use protocol::internal::{MessageWait, OpenMessage, sample_backlog};
+use protocol::{MessageWait, OpenMessage, sample_backlog};
 
 impl Queues {
     pub(crate) fn sample_messages(&self, core: &mut Core, snapshot: &Snapshot) {

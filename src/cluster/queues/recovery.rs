@@ -6,7 +6,7 @@ use super::{Queues, Work};
 use crate::core::{Core, OrderId, SlotId, StepId};
 use crate::stations::Station;
 use clock::Instant;
-use protocol::internal::{forget_deliveries, lose_unwritten};
+use protocol::{forget_deliveries, lose_unwritten};
 
 impl Station for Queues {
     /// All running instances take part from the start, in groups that were formed long before: no partition

@@ -9,9 +9,9 @@ use super::{Queues, Timer};
 use crate::core::{Address, Core, Reach, SlotId};
 use clock::{Duration, Instant};
 use engine::{Bits, Keyed};
-use model::internal::{Acks, QueueSettings};
+use model::{Acks, QueueSettings};
 use protocol::broker::{Message, Publish};
-use protocol::internal::truncate;
+use protocol::truncate;
 use std::collections::VecDeque;
 
 /// Kafka's controller looks for expired sessions so many times per session (`QuorumController` in 4.3.1).
@@ -20,7 +20,7 @@ const CHECKS_PER_SESSION: f64 = 8.0;
 /// The replicas of the partitions that begin at one broker.
 #[derive(Debug)]
 pub(super) struct ReplicaSet {
-    settings: model::internal::Replicas,
+    settings: model::Replicas,
     is_quorum: bool,
     key: u64,
     /// In the order in which they are preferred as leaders.
@@ -119,7 +119,7 @@ impl ReplicaSet {
 
     /// Starts the sessions of the brokers that are not `live`. One that is `stopping` tells the controller.
     fn watch_sessions(&mut self, core: &Core, live: &[SlotId], stopping: Option<SlotId>) {
-        let model::internal::Replicas {
+        let model::Replicas {
             session, heartbeat, ..
         } = self.settings;
         for Replica {

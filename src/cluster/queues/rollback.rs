@@ -3,7 +3,7 @@
 
 use super::Queues;
 use crate::core::{Core, QueueControl};
-use protocol::internal::{replay, set_stopped};
+use protocol::{replay, set_stopped};
 
 impl Queues {
     /// An instruction for a queue, from a deployment or configuration push, or from its rollback.

@@ -6,7 +6,7 @@ use super::setup::reach;
 use super::{Body, Queues, Timer, Work};
 use crate::core::{Core, Reach, SlotId, StepId};
 use clock::{Duration, Instant};
-use model::internal::{Acks, BatchingProducer};
+use model::{Acks, BatchingProducer};
 use policy::Outcome;
 use protocol::broker::{Message, Origin, Publish};
 use std::collections::{BTreeMap, VecDeque};

@@ -7,11 +7,11 @@ use crate::core::{Address, Core, NO_KEY, Origin, Pc, Reach, SlotId, TimerHandle,
 use clock::{Duration, Instant};
 use engine::random::mix;
 use engine::{Bits, Keyed, Sampler, stream_key};
-use model::internal::{QueueSettings, queue_settings};
 use model::{MessageQueue, Model, RebalanceProtocol, WhenFull};
+use model::{QueueSettings, queue_settings};
 use protocol::broker::{self, Backoff, Broker, Checker, Config, Deduplicator, Sharing};
-use protocol::internal::{Coordinator, GroupConfig, GroupProtocol, uncommitted};
 use protocol::ordered_map::OrderedMap;
+use protocol::{Coordinator, GroupConfig, GroupProtocol, uncommitted};
 use std::collections::BTreeMap;
 use std::ops::Range;
 
@@ -60,7 +60,7 @@ pub(super) struct HostedQueue {
     pub(super) clients: Range<u32>,
     /// Draws when their first heartbeats and commits are.
     pub(super) phase_key: u64,
-    /// See [`crate::internal::truncated_messages`].
+    /// See [`crate::truncated_messages`].
     pub(super) truncated: u64,
     /// The shortest time from a delivery to the answer that it has failed.
     pub(super) min_failure: Duration,

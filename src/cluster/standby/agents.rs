@@ -2,7 +2,7 @@
 
 use clock::Duration;
 use engine::{Bits, Stream};
-use model::internal::FailoverAgent;
+use model::FailoverAgent;
 
 /// How often a Sentinel pings the primary, and asks a replica for its role: usually, and once either of them has lost
 /// the primary (`sentinel.c` of Redis 7.0.15).

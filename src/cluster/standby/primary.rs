@@ -11,8 +11,8 @@ use crate::core::{Address, Core, Notice, SlotId, TimerHandle, sampler};
 use crate::facts::GroupFact;
 use clock::{Duration, Instant};
 use engine::{Sampler, Stream, stream_key};
-use model::internal::{FailoverAgent, failover_agent, server_crashes};
 use model::{CrashMode, Model};
+use model::{FailoverAgent, failover_agent, server_crashes};
 
 #[derive(Debug)]
 pub(super) struct Primary {

@@ -3,7 +3,7 @@
 use crate::core::{Address, Core, SlotId};
 use clock::Duration;
 use model::Model;
-use model::internal::{FailoverAgent, failover_agent, failover_voters};
+use model::{FailoverAgent, failover_agent, failover_voters};
 
 #[derive(Debug)]
 pub(super) struct Voters {

@@ -12,7 +12,7 @@ use clock::{Duration, Instant};
 use engine::{Bits, Keyed, stream_key};
 use events::{Due, Message, Phase, Timer};
 use model::Model;
-use model::internal::{ConnectsTo, GrpcChannel, balancer_options};
+use model::{ConnectsTo, GrpcChannel, balancer_options};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The growth and the jitter of the backoff, and the least time that an attempt gets (gRPC's `connection-backoff.md`).

@@ -4,7 +4,7 @@ use super::Transactions;
 use super::transaction::Transaction;
 use clock::{Duration, Instant};
 use model::Model;
-use model::internal::{far_above, mean_time_ns};
+use model::{far_above, mean_time_ns};
 
 /// Of the transactions of one step that began after the warm-up.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]

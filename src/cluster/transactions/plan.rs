@@ -7,10 +7,10 @@ use super::transaction::{Few, NOWHERE, Part};
 use crate::core::{Core, Keys, NO_KEY, NONE, Origin, Program, SlotId, sampler};
 use clock::Duration;
 use engine::{Keyed, Sampler};
-use model::internal::{TransactionOptions, transaction_options};
 use model::{
     Model, OnConflict, Participant, PolicyId, Target, TransactionKeys, TransactionProtocol,
 };
+use model::{TransactionOptions, transaction_options};
 
 /// Separates the draws that are made from the key of a transaction.
 pub(crate) mod purpose {

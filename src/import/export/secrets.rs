@@ -2,7 +2,7 @@
 
 use super::file::Line;
 use crate::notation::Words;
-use recordings::internal::redact;
+use recordings::redact;
 
 /// Parts of names that are only those of secrets.
 const SURE: Words = Words("passw passphrase secret credential private apikey authorization bearer");

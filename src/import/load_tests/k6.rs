@@ -5,7 +5,7 @@
 use super::log::{CUT_OFF, Outcome};
 use super::{Found, Log, MAX_LINE_BYTES, Table, table};
 use crate::system::{LoadStep, Pace, ParseError, StepRequests};
-use recordings::internal::k6::{Line, METRICS, Tags, point};
+use recordings::k6::{Line, METRICS, Tags, point};
 use serde_json::Value;
 use std::io::{BufRead, Read};
 

@@ -2,7 +2,7 @@
 
 use crate::notation::names;
 use crate::system::{Sourced, System};
-use recordings::internal::effects;
+use recordings::effects;
 
 /// Gives the target of each workload the kind of the requests to its path, unless it has a kind. The only workload gets all requests.
 pub(crate) fn add_kinds(system: &mut System) {

@@ -4,7 +4,7 @@ use super::meaning::Meaning;
 use super::named::NamedMetric;
 use super::store::{NAME, Raw, Store};
 use crate::system::{Gap, GapKind};
-use recordings::internal::prometheus::{Answer, Native, Values};
+use recordings::prometheus::{Answer, Native, Values};
 use std::rc::Rc;
 
 /// Whether a file that begins like this has answers in JSON.

@@ -8,7 +8,7 @@ use super::store::NAME;
 use crate::notation::{Words, requests};
 use crate::system::Sourced;
 use crate::system::data::EndpointKind;
-use recordings::internal::effects;
+use recordings::effects;
 
 /// Labels that Prometheus gives to a target. The target's own labels with these names get `exported_` before them.
 pub(super) const EXPORTED: Words = Words("instance pod container namespace endpoint");

@@ -51,7 +51,7 @@ use families::Side;
 use handlers::Evidence;
 use naming::{Hosts, Naming};
 use operations::Operations;
-use recordings::internal::prometheus;
+use recordings::prometheus;
 use series::{Series, seconds};
 use std::io::BufRead;
 use store::{Recording, Store};

@@ -4,7 +4,7 @@ use super::families::{OF_CALLED_ROUTE, OF_CONTAINER, OF_ROUTE};
 use super::series::Labels;
 use super::store::NAME;
 use crate::notation::{Words, requests};
-use recordings::internal::redact;
+use recordings::redact;
 use std::collections::BTreeMap;
 
 /// Further labels whose hashes and numbers the platform has made. They join a series to its container.

@@ -13,7 +13,7 @@ pub(crate) mod units;
 pub(crate) use distribution::{Distribution, bisect, median, normal_below};
 pub(crate) use flow_map::FlowMap;
 pub(crate) use numbers::{digits, duration, percent};
-pub(crate) use recordings::internal::{Words, status};
+pub(crate) use recordings::{Words, status};
 pub(crate) use settings::{
     Balancer, MAX_COUNT, attempts, delay_fault, error_fault, exponential, outcome_list, probes,
     sequential_probes,

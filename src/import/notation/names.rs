@@ -1,7 +1,7 @@
 //! Valid names for a model: letters from A to Z, digits, `-` and `_`, at most 100. Each is made by [`service`],
 //! [`services`] or [`endpoint`], which leave out what may be a secret.
 
-use recordings::internal::redact;
+use recordings::redact;
 use std::collections::BTreeMap;
 
 const LONGEST: usize = 60;

@@ -1,7 +1,7 @@
 //! The names of kinds of requests in metrics and load tests.
 
 use crate::notation::names::shown;
-use recordings::internal::redact;
+use recordings::redact;
 
 /// Stands for what differs between requests.
 const MASK: &str = ":id";

@@ -2,7 +2,7 @@
 
 use super::{Origin, Service, Sourced, roles};
 use crate::notation::Words;
-pub(crate) use model::internal::EndpointKind;
+pub(crate) use model::EndpointKind;
 
 impl Service {
     /// Notes that each of its instances has data of its own. The first evidence stays.

@@ -2,7 +2,7 @@
 
 use super::{System, Weight};
 use crate::notation::names::shown;
-use recordings::internal::redact;
+use recordings::redact;
 use std::borrow::Borrow;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -171,7 +171,7 @@ impl System {
     pub(crate) fn ask(&mut self, text: &str, how: &str) {
         let (text, how) = (self.said(text), self.said(how));
         self.open
-            .push(format!("{}{text} {how}", model::internal::OPEN_QUESTION));
+            .push(format!("{}{text} {how}", model::OPEN_QUESTION));
         self.questions.push(Question { text, how });
     }
 

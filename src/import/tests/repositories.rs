@@ -1,7 +1,7 @@
 //! The import of a whole repository invents no service, call or workload, and counts none twice. The files are invented.
 
 use std::collections::BTreeSet;
-use stormglass_import::{Importer, Options, Source, internal};
+use stormglass_import::{Importer, Options, Source};
 
 /// The parts of an imported model.
 struct Parts {
@@ -26,7 +26,7 @@ fn check(files: &[(&str, &str)], expected: &str) -> Parts {
         name: "test".into(),
         ..Options::default()
     };
-    let (imported, findings) = internal::import(
+    let (imported, findings) = stormglass_import::import_with_hints(
         &Importer::new(&options),
         &Default::default(),
         sources.collect(),

@@ -4,7 +4,7 @@
 use super::Traces;
 use super::processes::Instance;
 use crate::system::{Origin, System};
-use recordings::internal::spans::{Name, Place};
+use recordings::spans::{Name, Place};
 use std::collections::BTreeMap;
 
 /// So many repeats would be expected at random, at least.

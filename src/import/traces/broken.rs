@@ -1,7 +1,7 @@
 //! Joins the parts of traces that broke because a caller did not pass the trace context on. The callee's requests then
 //! look like those of users, but each lies within a request of the caller.
 
-use recordings::internal::spans::{Name, Span, SpanKind};
+use recordings::spans::{Name, Span, SpanKind};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Chance must put this many times more requests outside of the caller's than really are, and at least so many.

@@ -1,7 +1,7 @@
 //! Prepares spans for grouping: settles the names of services, and leaves out what is not users' work.
 
 use crate::notation::Words;
-use recordings::internal::spans::{Name, Names, QUALIFIER, Role, Span, SpanKind, Spans};
+use recordings::spans::{Name, Names, QUALIFIER, Role, Span, SpanKind, Spans};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The traces that were left out, by service and operation of their first span.

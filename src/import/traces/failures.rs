@@ -5,8 +5,8 @@ use super::handler::Retries;
 use super::requests::{EndpointId, Target};
 use crate::notation::{digits, duration, guess};
 use crate::system::{CallSettings, Origin, Slot, Sourced, Step, System, users_of};
-use recordings::internal::quantiles::median;
-use recordings::internal::spans::Name;
+use recordings::quantiles::median;
+use recordings::spans::Name;
 use std::collections::BTreeMap;
 
 /// Where a timeout may be. One that traces show is that of an attempt.

@@ -4,7 +4,7 @@
 use super::requests::{Call, Requests, Target};
 use super::variant::{Group, Variant};
 use crate::system::Need;
-use recordings::internal::spans::{CLOCK_ERROR_NS, is_whole_tick};
+use recordings::spans::{CLOCK_ERROR_NS, is_whole_tick};
 use std::collections::BTreeMap;
 
 /// How often calls were repeated after a failure.

@@ -1,7 +1,7 @@
 //! Spans that are not what they seem: fragments, clocks that disagree, clients under a name of their own.
 
 use super::tree::Tree;
-use recordings::internal::spans::{CLOCK_ERROR_NS, Name, Names, Span, SpanKind};
+use recordings::spans::{CLOCK_ERROR_NS, Name, Names, Span, SpanKind};
 use std::collections::BTreeSet;
 
 /// The number of inconsistencies between spans.

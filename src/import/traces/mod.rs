@@ -38,7 +38,7 @@ use handler::Retries;
 use naming::Naming;
 use parts::Part;
 use processes::Processes;
-use recordings::internal::spans::{Name, Spans};
+use recordings::spans::{Name, Spans};
 use requests::{EndpointId, Requests, Target};
 use simulated::{Runs, Users};
 use statistics::Statistics;

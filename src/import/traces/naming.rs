@@ -3,7 +3,7 @@
 use super::requests::{EndpointId, Requests, Target};
 use super::statistics::Statistics;
 use crate::notation::names::{self, UsedNames};
-use recordings::internal::spans::{Name, Names};
+use recordings::spans::{Name, Names};
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(super) struct Naming {

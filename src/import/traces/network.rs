@@ -6,8 +6,8 @@ use super::requests::Target;
 use super::work::AllWork;
 use crate::notation::{Distribution, digits, duration};
 use crate::system::{CpuShare, Origin, Sourced, System};
-use recordings::internal::quantiles::median;
-use recordings::internal::spans::Name;
+use recordings::quantiles::median;
+use recordings::spans::Name;
 use std::collections::BTreeMap;
 
 /// With fewer calls, their times are no distribution.

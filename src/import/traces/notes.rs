@@ -4,7 +4,7 @@ use super::Traces;
 use super::requests::{Endpoint, Requests, Target};
 use crate::notation::names;
 use crate::system::{ABANDONED, System};
-use recordings::internal::spans::{MAX_DAYS, Name, Names};
+use recordings::spans::{MAX_DAYS, Name, Names};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// With fewer requests of an endpoint, its times are samples and not a distribution.

@@ -10,7 +10,7 @@ use super::workloads::{Arrivals, arrivals, measured, starts};
 use crate::notation::{median, names};
 use crate::system::roles::is_load_generator;
 use crate::system::{Endpoint, Origin, Queue, Runtime, Step, System};
-use recordings::internal::spans::{Name, is_method};
+use recordings::spans::{Name, is_method};
 use std::collections::{BTreeMap, BTreeSet};
 
 impl Traces {

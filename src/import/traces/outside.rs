@@ -6,10 +6,10 @@ use super::requests::{Request, Target};
 use super::work::AllWork;
 use crate::system::machines::{Kind, Machine};
 use crate::system::{Origin, Step, System};
-use recordings::internal::contention::{Dependence, SIGNIFICANT_Z_SCORE};
-use recordings::internal::occupancy::{Integral, Occupancy, Stay};
-use recordings::internal::quantiles::{median, quantile};
-use recordings::internal::spans::{Name, Place};
+use recordings::contention::{Dependence, SIGNIFICANT_Z_SCORE};
+use recordings::occupancy::{Integral, Occupancy, Stay};
+use recordings::quantiles::{median, quantile};
+use recordings::spans::{Name, Place};
 use std::collections::BTreeMap;
 
 /// With fewer times, they say too little.

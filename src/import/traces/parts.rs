@@ -5,8 +5,8 @@ use super::requests::Requests;
 use super::variant::Interval;
 use crate::notation::Distribution;
 use crate::system::{Origin, Sourced, Step};
-use recordings::internal::quantiles::median;
-use recordings::internal::spans::Name;
+use recordings::quantiles::median;
+use recordings::spans::Name;
 
 /// A shorter wait is not worth a step.
 const SHORT: f64 = 200e3;

@@ -3,7 +3,7 @@
 use super::Traces;
 use crate::system::machines::Kind;
 use crate::system::{Origin, System};
-use recordings::internal::spans::{Name, Place};
+use recordings::spans::{Name, Place};
 use std::collections::{BTreeMap, BTreeSet};
 
 impl Traces {

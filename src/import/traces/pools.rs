@@ -3,8 +3,8 @@
 use super::Traces;
 use super::requests::Call;
 use crate::system::{CallLimit, Origin, Pool, Sourced, System};
-use recordings::internal::occupancy::{AtLevel, Integral, Occupancy, Stay};
-use recordings::internal::spans::{CLOCK_ERROR_NS, Name, Place};
+use recordings::occupancy::{AtLevel, Integral, Occupancy, Stay};
+use recordings::spans::{CLOCK_ERROR_NS, Name, Place};
 use std::collections::BTreeMap;
 
 /// By service, store and process: the time in which the pool had no free connection.

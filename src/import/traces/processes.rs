@@ -3,8 +3,8 @@
 use super::requests::{Request, Requests};
 use super::statistics::Statistics;
 use crate::system::{CALLERS_LIMIT, Origin, Runtime, Sourced};
-use recordings::internal::occupancy::{AtLevel, Occupancy, Stay};
-use recordings::internal::spans::{CLOCK_ERROR_NS, Name, Place, is_whole_tick};
+use recordings::occupancy::{AtLevel, Occupancy, Stay};
+use recordings::spans::{CLOCK_ERROR_NS, Name, Place, is_whole_tick};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// An instance: its host, and its port, as a host may have several.

@@ -9,8 +9,8 @@
 use super::Traces;
 use super::requests::{self, EndpointId, Request, Requests, Target};
 use super::statistics::Statistics;
-use recordings::internal::quantiles::median;
-use recordings::internal::spans::Name;
+use recordings::quantiles::median;
+use recordings::spans::Name;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap};
 

@@ -3,7 +3,7 @@
 use super::Traces;
 use super::requests::EndpointId;
 use crate::system::{Sourced, System};
-use recordings::internal::spans::{Name, Span, SpanKind};
+use recordings::spans::{Name, Span, SpanKind};
 use std::collections::BTreeMap;
 
 /// The deliveries of the messages that a consumer has failed to process.

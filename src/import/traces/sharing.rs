@@ -6,9 +6,9 @@
 
 use super::Traces;
 use super::parts::Part;
-use recordings::internal::contention::{Dependence, Piece, REFUTING_Z_SCORE, SIGNIFICANT_Z_SCORE};
-use recordings::internal::crowd::{Crowd, Group, Guess};
-use recordings::internal::spans::{Name, Place};
+use recordings::contention::{Dependence, Piece, REFUTING_Z_SCORE, SIGNIFICANT_Z_SCORE};
+use recordings::crowd::{Crowd, Group, Guess};
+use recordings::spans::{Name, Place};
 
 use super::work::{AllWork, Pieces, Work};
 use crate::system::{CpuShare, Origin, Sourced, System};

@@ -10,7 +10,7 @@ use super::requests::EndpointId;
 use super::workloads::Arrivals;
 use crate::notation::{Distribution, names};
 use crate::system::{Measured, Origin, Sourced, System};
-use recordings::internal::spans::{Name, Names, Role, Run, Span, SpanKind, Spans};
+use recordings::spans::{Name, Names, Role, Run, Span, SpanKind, Spans};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Where a file does not say how many requests it lacks, it is taken to have all if their numbers have fewer gaps than

@@ -3,7 +3,7 @@
 
 use super::requests::Requests;
 use crate::system::{Holding, Origin, Pool, Runtime, Sourced};
-use recordings::internal::spans::{Name, SpanKind, Spans};
+use recordings::spans::{Name, SpanKind, Spans};
 
 /// Words in the names of libraries that record requests: servers in which a handler keeps its thread while it waits,
 /// and event loops.

@@ -2,8 +2,8 @@
 
 use super::requests::{Call, Endpoint, EndpointId, Request, Requests, Target};
 use super::variant::Interval;
-use recordings::internal::quantiles::quantile;
-use recordings::internal::spans::Name;
+use recordings::quantiles::quantile;
+use recordings::spans::Name;
 use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Default)]

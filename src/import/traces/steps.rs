@@ -9,7 +9,7 @@ use super::statistics::Statistics;
 use super::variant::{Interval, Stage, Variant};
 use crate::notation::names::{self, UsedNames};
 use crate::system::{CallLimit, Endpoint, Origin, Sourced, Step};
-use recordings::internal::spans::Name;
+use recordings::spans::Name;
 use std::collections::BTreeMap;
 
 /// Makes the steps of one endpoint.

@@ -8,7 +8,7 @@ use super::variant::Interval;
 use super::work::{AllWork, Work};
 use crate::notation::Distribution;
 use crate::system::{Origin, Sourced, Step, System};
-use recordings::internal::spans::Name;
+use recordings::spans::Name;
 use std::collections::BTreeMap;
 
 /// With fewer undisturbed times, all are used.

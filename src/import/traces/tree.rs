@@ -1,6 +1,6 @@
 //! The spans of one trace as a tree: the parent of each, and the spans with which a request enters a service.
 
-use recordings::internal::spans::{Name, Role, Span, SpanKind};
+use recordings::spans::{Name, Role, Span, SpanKind};
 use std::collections::BTreeMap;
 
 /// One trace. Positions refer to the slice of spans from which it was made, which is ordered by start.
@@ -207,7 +207,7 @@ fn without_cycles(mut parents: Vec<Option<u32>>) -> Vec<Option<u32>> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use recordings::internal::spans::Names;
+    use recordings::spans::Names;
 
     fn span(names: &mut Names, id: u64, parent: u64, service: &str, kind: SpanKind) -> Span {
         Span {

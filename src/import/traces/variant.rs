@@ -1,7 +1,7 @@
 //! One order of calls in a handler, with the times between them in all requests that had it.
 
 use super::requests::{Call, Request, Target};
-use recordings::internal::spans::CLOCK_ERROR_NS;
+use recordings::spans::CLOCK_ERROR_NS;
 use std::collections::BTreeMap;
 
 /// Calls, with how often each is made in one request: in parallel if they are in a group, otherwise one after

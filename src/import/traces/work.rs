@@ -6,14 +6,14 @@ use super::outside::Crowded;
 use super::parts::{Part, Spent};
 use super::processes::{Instance, Processes};
 use super::requests::Request;
-use recordings::internal::contention::{Piece, Share, by_exclusion, by_slowdown, lost, occupancy};
-use recordings::internal::occupancy::{Integral, MAX_HANDOVER_NS, Occupancy, Stay};
+use recordings::contention::{Piece, Share, by_exclusion, by_slowdown, lost, occupancy};
+use recordings::occupancy::{Integral, MAX_HANDOVER_NS, Occupancy, Stay};
 
 use super::software::add_software;
 use super::variant::Interval;
 use crate::system::{CpuShare, Origin, Service, Sourced, System};
-use recordings::internal::quantiles::quantile;
-use recordings::internal::spans::{CLOCK_ERROR_NS, Name, Place};
+use recordings::quantiles::quantile;
+use recordings::spans::{CLOCK_ERROR_NS, Name, Place};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// What requests did to each other at one service.

@@ -1,6 +1,6 @@
 //! The named parts of a JSON Schema, to which every value adds its own.
 
-use crate::internal::LIMIT;
+use crate::LIMIT;
 use serde_json::{Map, Value as Json, json};
 
 /// The named parts of a JSON Schema.

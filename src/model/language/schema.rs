@@ -1,7 +1,7 @@
 //! The JSON Schema of the model language, for editors: it comes from the same declarations as the
 //! readers.
 
-use crate::internal::Role;
+use crate::Role;
 use crate::language::assumptions::AssumedShape;
 use crate::language::defs::Defs;
 use crate::language::reader::Value;

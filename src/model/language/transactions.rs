@@ -1,6 +1,5 @@
 //! The `transaction` step: its participants, and the keys that each protocol takes.
 
-use crate::internal::{RecoveryJob, TransactionOptions};
 use crate::language::names::Names;
 use crate::language::quantity::{Count, Number, PositiveDuration};
 use crate::language::reader::{List, Nullable, OptionalKey, Reader, ShortOrMap, Spanned};
@@ -10,6 +9,7 @@ use crate::types::{
     Distribution, OnConflict, Participant, PolicyId, StepOptions, Target, Transaction,
     TransactionKeys, TransactionProtocol,
 };
+use crate::{RecoveryJob, TransactionOptions};
 use clock::Duration;
 
 const DEFAULT_TIMEOUT: Duration = Duration::from_secs(1);

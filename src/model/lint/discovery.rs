@@ -4,8 +4,8 @@ use super::format::figure;
 use super::graph::Graph;
 use super::rules;
 use super::warnings::Warnings;
-use crate::internal::{eureka, phantom_clients};
 use crate::types::{Discovery, Lease, Model, ServiceId};
+use crate::{eureka, phantom_clients};
 
 pub(super) fn check(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     let model = graph.model;

@@ -7,7 +7,7 @@ use super::graph::Graph;
 use super::hot_keys::HotKey;
 use super::rules;
 use super::warnings::Warnings;
-use crate::internal::is_stateful;
+use crate::is_stateful;
 use crate::types::{
     CacheContent, Revision, Scheduling, Service, Sharing, Source, Step, Threading, Workload,
 };

@@ -3,8 +3,8 @@
 use super::answer::Answers;
 use super::graph::Graph;
 use super::warnings::Warnings;
-use crate::internal::{call_sites, error_outcome, layers_in, timeline};
 use crate::types::{CrashMode, FaultKind, Model, Place, PolicyId, ServiceId, Target};
+use crate::{call_sites, error_outcome, layers_in, timeline};
 use policy::Outcome;
 use policy::config::{ExtendedPolicy, LayerConfig};
 use serde_json::Value as Json;

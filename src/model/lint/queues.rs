@@ -7,8 +7,8 @@ use super::graph::Graph;
 use super::hot_keys::{self, HotKey};
 use super::rules;
 use super::warnings::Warnings;
-use crate::internal::{Acks, queue_settings};
 use crate::types::{ScaleMetric, Sharing, Threading};
+use crate::{Acks, queue_settings};
 use clock::Duration;
 
 pub(super) fn check(

@@ -2,8 +2,8 @@
 //! `docs/presets.md` lists the differences.
 
 use super::warnings::Warnings;
-use crate::internal::{Action, balancer_options, has_action, mean_time_ns};
 use crate::types::{Model, Target};
+use crate::{Action, balancer_options, has_action, mean_time_ns};
 use clock::Duration;
 
 /// gRPC's servers permit a ping this seldom by default, and close the connection at the fourth in a row that is earlier.

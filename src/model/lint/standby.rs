@@ -3,9 +3,9 @@
 use super::graph::Graph;
 use super::rules;
 use super::warnings::Warnings;
-use crate::internal::{FailoverAgent, failover_agent, failover_voters};
 use crate::types::timeline::fault_events;
 use crate::types::{FaultKind, Model, Place, ServiceId};
+use crate::{FailoverAgent, failover_agent, failover_voters};
 
 pub(super) fn partitions(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     let model = graph.model;

@@ -1,8 +1,8 @@
 //! How long slow requests take on an idle system, roughly. The quantiles of steps are added, which errs on the long side.
 
 use super::graph::Graph;
-use crate::internal::{Action, actions};
 use crate::types::Distribution;
+use crate::{Action, actions};
 use policy::config::LayerConfig;
 
 /// A high quantile.

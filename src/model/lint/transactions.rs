@@ -3,7 +3,7 @@
 use super::graph::Graph;
 use super::rules;
 use super::warnings::Warnings;
-use crate::internal::TransactionOptions;
+use crate::TransactionOptions;
 use crate::types::actions::{Action, actions};
 use crate::types::calls::{CallKind, CallSite, Caller, sites_of};
 use crate::types::{Model, Transaction, TransactionKeys, TransactionProtocol};

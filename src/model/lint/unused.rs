@@ -3,7 +3,7 @@
 use super::graph::{Caller, Graph};
 use super::rules;
 use super::warnings::Warnings;
-use crate::internal::infrastructure;
+use crate::infrastructure;
 use crate::types::{Discovery, Target, calls};
 
 /// Warns of endpoints that no workload reaches. What only such an endpoint calls is not reported again.

@@ -8,9 +8,7 @@ use super::{
     Distribution, Extension, MessageQueue, Model, Place, Policy, PolicyId, Pool, QueueId, Service,
     ServiceId, Step, Target,
 };
-use crate::internal::{
-    BalancerOptions, DiscoveryPreset, EndpointKind, FailoverAgent, TransactionOptions,
-};
+use crate::{BalancerOptions, DiscoveryPreset, EndpointKind, FailoverAgent, TransactionOptions};
 use clock::Duration;
 use policy::config::{CustomConfig, ExtendedPolicy};
 use policy::custom::balancer::CustomBalancerConfig;

@@ -1,7 +1,7 @@
 //! The settings of Eureka and Consul that [`Discovery`] has no variant for.
 
 use super::{Discovery, Model, ServiceId};
-use crate::internal::{FailoverAgent, failover_agent, failover_voters};
+use crate::{FailoverAgent, failover_agent, failover_voters};
 use clock::Duration;
 
 /// The `preset` of a `discovery`.

@@ -105,24 +105,19 @@ impl fmt::Debug for BalancerMaker {
     }
 }
 
-/// What only the other crates of stormglass need. It may change in any release.
-#[doc(hidden)]
-pub mod internal {
-    use super::{Arc, BalancerDriver, BalancerMaker, MakeWithState};
-    use crate::custom::Registry;
+use crate::custom::Registry;
 
-    /// [`Registry::with_balancer`] for a closure.
-    pub fn with_closure(mut registry: Registry, name: &str, make: Arc<MakeWithState>) -> Registry {
-        registry
-            .balancers
-            .insert(name.to_owned(), BalancerMaker(make));
-        registry
-    }
+/// [`Registry::with_balancer`] for a closure.
+pub fn with_closure(mut registry: Registry, name: &str, make: Arc<MakeWithState>) -> Registry {
+    registry
+        .balancers
+        .insert(name.to_owned(), BalancerMaker(make));
+    registry
+}
 
-    /// Sets the [`load`](super::Instance::load) of an instance.
-    pub fn set_load(driver: &mut BalancerDriver, instance: u32, load: u32) {
-        driver.instances[instance as usize].load = load;
-    }
+/// Sets the [`load`](Instance::load) of an instance.
+pub fn set_load(driver: &mut BalancerDriver, instance: u32, load: u32) {
+    driver.instances[instance as usize].load = load;
 }
 
 /// A custom balancer with its settings, from [`Registry::balancer`](super::Registry::balancer).

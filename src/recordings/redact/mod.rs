@@ -8,7 +8,7 @@ mod places;
 mod randomness;
 mod values;
 
-use crate::internal::Words;
+use crate::Words;
 use values::{MIN_DIGITS_IN_NAME, MIN_DIGITS_IN_OPERATION};
 
 /// A route, a statement or the name of a span, with `mask` in the place of each value. Requests for different things

@@ -1,7 +1,7 @@
 //! The places in a text at which any word may be a secret: logins, queries, literals and the arguments of commands.
 
 use super::values;
-use crate::internal::Words;
+use crate::Words;
 use std::borrow::Cow;
 
 /// The text without the user and the password of its addresses, with or without a scheme.

@@ -4,7 +4,7 @@
 //! own, such as `web-7d9f8b6c5d-x2x4z`, and need more.
 
 use super::randomness::randomness;
-use crate::internal::Words;
+use crate::Words;
 
 /// One-time codes have six digits, and ports at most five.
 pub(super) const MIN_DIGITS_IN_OPERATION: usize = 6;

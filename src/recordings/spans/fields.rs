@@ -4,7 +4,7 @@ use super::attributes::Attributes;
 use super::operation;
 use super::scalar::Id;
 use super::{MAX_DAYS, MAX_START, Name, Place, Role, SimulatedRequest, Span, SpanKind, Spans};
-use crate::internal::{redact, status};
+use crate::{redact, status};
 
 /// The maximum number of spans: each needs 72 bytes, and more again when they are grouped.
 const MAX_SPANS: usize = 8_000_000;

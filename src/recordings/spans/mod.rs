@@ -11,7 +11,7 @@ mod simulated;
 pub use operation::{QUALIFIER, is_method, store_in};
 pub use simulated::{Run, SimulatedRequest};
 
-use model::internal::EndpointKind;
+use model::EndpointKind;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Spans of one process may be this far off: those of Node begin at a whole millisecond.

@@ -3,9 +3,9 @@
 
 use super::attributes::{Attributes, hashed};
 use super::{Role, SpanKind};
-use crate::internal::Words;
-use crate::internal::{effects, redact};
-use model::internal::EndpointKind;
+use crate::Words;
+use crate::{effects, redact};
+use model::EndpointKind;
 
 /// The name of the operation. If a span is only named after its HTTP method, the route identifies it; so it does where
 /// a server has one name for all requests, as is usual in Go. Values are left out, so that all orders are one
@@ -263,7 +263,7 @@ pub(super) fn failed(tags: &Attributes, is_marked: bool) -> bool {
         || tags.known.iter().any(is_error)
         || tags.any(&["otel.status_code"]) == Some("ERROR")
         || tags.any(&["outcome"]) == Some("SERVER_ERROR");
-    crate::internal::status::is_failure(status(tags), tags.any(&OF_RPC), is_marked)
+    crate::status::is_failure(status(tags), tags.any(&OF_RPC), is_marked)
 }
 
 /// The status of HTTP. Proxies write 0 if there was none.

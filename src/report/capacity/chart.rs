@@ -14,9 +14,9 @@ use crate::media::chart::{Chart, slide};
 use crate::units;
 use crate::units::only_if;
 use itertools::Itertools;
+use study::MetricKey;
 use study::Unit;
 use study::capacity::{Bounded, Capacity, Case, LoadRecord, Outcome};
-use study::internal::MetricKey;
 use study::objectives::Objective;
 use study::record::Estimate;
 

@@ -8,8 +8,8 @@ use crate::words::metric::{is_maximum, metric};
 use itertools::{Itertools, iproduct};
 use std::collections::BTreeMap;
 use study::compare::Comparison;
-use study::internal::{Ranking, ScenarioTable};
 use study::record::Estimate;
+use study::{Ranking, ScenarioTable};
 
 /// The estimates of a row, by metric.
 type Row<'a> = Option<&'a BTreeMap<String, Estimate>>;

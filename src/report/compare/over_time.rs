@@ -12,8 +12,8 @@ use crate::words::shorten::clean;
 use itertools::{Itertools, chain};
 use std::collections::BTreeMap;
 use study::compare::Comparison;
-use study::internal::{Ranking, ScenarioTable, SettingTimeline};
 use study::record::Estimate;
+use study::{Ranking, ScenarioTable, SettingTimeline};
 use unicode_width::UnicodeWidthStr;
 
 /// Each has two or three panels.

@@ -7,9 +7,9 @@ use crate::style::Tone;
 use crate::units::listed;
 use crate::words::metric::{from_to, metric};
 use study::compare::{Comparison, Difference, SettingRecord, Verdict};
-use study::internal::{Figure, Kind, at_stake};
 use study::objectives::Compliance;
 use study::objectives::Verdict::{Met, Missed};
+use study::{Figure, Kind, at_stake};
 
 /// The title of a setting.
 pub(crate) struct Overall<'r> {

@@ -13,8 +13,8 @@ use crate::units::{NOTHING, bound, figure, plural, seconds, three_digits};
 use crate::words::metric::{is_maximum, metric};
 use crate::words::shorten::broken;
 use study::compare::{Comparison, Difference, SettingRecord, Verdict};
-use study::internal::{Figure, Kind};
 use study::objectives::{self, ObjectiveVerdict};
+use study::{Figure, Kind};
 
 /// With more settings than this, a summary has their verdicts only; the figures are in the files.
 const MAX_TABLES: usize = 6;

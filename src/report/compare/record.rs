@@ -8,8 +8,8 @@ use crate::units::{listed, only_if, plural, required, seconds};
 use crate::words::slo::label_of;
 use itertools::{Itertools, chain};
 use study::compare::Comparison;
-use study::internal::{DecisionContext, Described};
 use study::record::{LinkKind, Node, NodeKind, Topology};
+use study::{DecisionContext, Described};
 
 /// A diagram with more boxes cannot be read.
 const MAX_BOXES: usize = 80;

@@ -6,8 +6,8 @@ use crate::media::chart::slide;
 use crate::media::{Error, File};
 use crate::units::{count, milliseconds};
 use study::explain::Explanation;
-use study::internal::{Border, Diagnosis, Kind, Symptom, Tail, TailPart, diagnose, table_of};
 use study::record::RunRecord;
+use study::{Border, Diagnosis, Kind, Symptom, Tail, TailPart, diagnose, table_of};
 
 const MAX_ROWS: usize = 8;
 /// A part is drawn if it has this share of the time of either kind of request.

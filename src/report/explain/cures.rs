@@ -12,8 +12,8 @@ use crate::words::search::metric;
 use crate::words::slo::{harm, label_of};
 use itertools::{Itertools, chain};
 use study::explain::{Cure, CureOutcome, CureSearch, CuredFigure, Effort, Explanation, Price};
-use study::internal::{Screened, declined, holds, row_of, table_of};
 use study::objectives::{Harm, Objective, Verdict};
+use study::{Screened, declined, holds, row_of, table_of};
 
 /// More metrics of a fix are only in the JSON.
 const MAX_METRICS: usize = 3;

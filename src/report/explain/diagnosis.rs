@@ -12,9 +12,9 @@ use crate::words::slo::{harm, label, measured, target};
 use itertools::Itertools;
 use study::Unit;
 use study::explain::{Explanation, FindingKind};
-use study::internal::{Diagnosis, Kind, Story, Symptom, Tail, TailPart, When};
 use study::objectives::{Harm, Verdict};
 use study::record::ObjectiveRecord;
+use study::{Diagnosis, Kind, Story, Symptom, Tail, TailPart, When};
 
 /// The lines of the diagnosis on a terminal of 80 columns. With the list of files, that fills the 25 rows of a small window.
 const MAX_LINES: usize = 21;

@@ -9,10 +9,8 @@ use crate::words::ranking::{Conditions, lead};
 use crate::words::slo::label_of;
 use itertools::{Itertools, chain};
 use study::explain::{Cure, CureSearch};
-use study::internal::{
-    Criterion, FixTable, Stress, StressResult, at_stake, declined, row_of, table_of,
-};
 use study::objectives::{Objective, Verdict};
+use study::{Criterion, FixTable, Stress, StressResult, at_stake, declined, row_of, table_of};
 
 /// Below this share of a loss, readers see a difference.
 const MAX_SHARE_OF_LOSS: f64 = 0.9;

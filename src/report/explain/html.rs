@@ -12,8 +12,8 @@ use crate::units::{clock, count};
 use crate::words::capital;
 use maud::{Markup, html};
 use study::explain::{Burst, Explanation};
-use study::internal::{Diagnosis, explain_and_diagnose};
 use study::record::RunRecord;
+use study::{Diagnosis, explain_and_diagnose};
 
 /// If there are more chains than this, the others are folded.
 const MAX_CHAINS: usize = 5;

@@ -5,9 +5,7 @@ use super::rows::per_run;
 use crate::units::{availability, clock, listed, milliseconds, only_if, percent};
 use crate::words::capital;
 use itertools::{Itertools, chain};
-use study::internal::{
-    Diagnosis, Figure, Incident, Kind, Story, Symptom, Tail, Trigger, When, sentence,
-};
+use study::{Diagnosis, Figure, Incident, Kind, Story, Symptom, Tail, Trigger, When, sentence};
 
 const MAX_NAMED: usize = 2;
 
@@ -145,7 +143,7 @@ fn without(
 
 /// ``p99 of `shoppers` is 35 ms``.
 fn value_of(metric: &str, value: f64) -> String {
-    let key = study::internal::MetricKey::parse(metric).expect("a rerun is judged by a metric");
+    let key = study::MetricKey::parse(metric).expect("a rerun is judged by a metric");
     let name = if key.component.is_empty() {
         "orders"
     } else {

@@ -5,7 +5,7 @@ use crate::style::Tone;
 use crate::units::{clock, count, figure, only_if, percent, significant, three_digits};
 use itertools::{Itertools, chain};
 use study::Unit;
-use study::internal::{IncidentFigure, Story, StoryRow, When};
+use study::{IncidentFigure, Story, StoryRow, When};
 use unicode_width::UnicodeWidthStr;
 
 /// A smaller share is not written with its digits.

@@ -3,8 +3,8 @@
 use super::words::{self, resource, whole_percent};
 use crate::units::listed;
 use itertools::Itertools;
-use study::internal::{PurchasedUnit, timeline_of};
 use study::review::{Case, Fill, Review};
+use study::{PurchasedUnit, timeline_of};
 
 /// A resource, and what a loss leaves of it.
 pub(super) struct Bottleneck<'a> {

@@ -5,8 +5,8 @@ use super::words::{self, load, times};
 use crate::units::{listed, objective_name, required, three_digits};
 use crate::words::{by_key, capital};
 use itertools::{Itertools, chain};
-use study::internal::{PurchasedUnit, timeline_of};
 use study::review::Review;
+use study::{PurchasedUnit, timeline_of};
 
 /// The most workloads whose forecasts are named one by one.
 const NAMED_WORKLOADS: usize = 4;

@@ -4,8 +4,8 @@ use super::words::{load, times};
 use crate::units::{listed, three_digits};
 use itertools::{Itertools, chain};
 use std::ops::Range;
-use study::internal::timeline_of;
 use study::review::{Level, LoadRow, Review};
+use study::timeline_of;
 
 pub(super) const YEAR: usize = 12;
 /// No growth is steady for more months.

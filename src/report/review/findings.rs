@@ -9,7 +9,7 @@ use crate::weakest::rates;
 use crate::words::capital;
 use itertools::Itertools;
 use study::Unit;
-use study::internal::has_skipped_risks;
+use study::has_skipped_risks;
 use study::review::{Measurements, Overload, Review, ReviewOutcome, SLOWER, Trouble};
 
 /// Everything that rests on the capacity.

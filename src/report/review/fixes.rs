@@ -3,8 +3,8 @@
 use super::{costs, words};
 use crate::units::{joined, only_if};
 use itertools::{Itertools, chain};
-use study::internal::{is_optional, timeline_of};
 use study::review::{Concern, Headroom, Recommendation, Review, ReviewOutcome};
+use study::{is_optional, timeline_of};
 
 /// Those that the timeline does not show, the optional ones last.
 pub(super) fn all(record: &Review) -> Vec<&Recommendation> {

@@ -3,8 +3,8 @@
 use super::dates;
 use super::words::{self, times};
 use crate::units::{only_if, seconds};
-use study::internal::{outages_of, timeline_of};
 use study::review::{Case, Review};
+use study::{outages_of, timeline_of};
 
 /// The highest steady load that meets the SLOs, once a loss has been noticed and autoscalers have acted.
 pub(super) struct Limit {

@@ -8,11 +8,11 @@ use crate::words::by_key;
 use itertools::{Itertools, chain};
 use std::borrow::Cow;
 use std::ops::Range;
-use study::internal::{
+use study::review::{self, Case, Footprint, Need, Review};
+use study::{
     NotSizedReason, PartitionedConsumer, PlanTimeline, PlannedMonth, Purchase, PurchaseReason,
     PurchasedAmount, PurchasedUnit, timeline_of,
 };
-use study::review::{self, Case, Footprint, Need, Review};
 
 pub(super) struct Plan<'a> {
     pub(super) record: &'a Review,

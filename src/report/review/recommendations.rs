@@ -13,8 +13,8 @@ use crate::units::listed;
 use crate::words::capital;
 use maud::{Markup, html};
 use study::advice::Advice;
-use study::internal::{advice_of_all, has_skipped_risks, is_optional};
 use study::review::{Concern, Recommendation, Review, Together};
+use study::{advice_of_all, has_skipped_risks, is_optional};
 
 pub(super) fn write(record: &Review, doc: &mut Document) {
     doc.section("recommendations", "Recommendations");

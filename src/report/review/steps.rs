@@ -6,7 +6,7 @@ use super::words::{self, load};
 use crate::units::{amount, joined, only_if, plural};
 use crate::words::{by_key, capital};
 use itertools::{Itertools, chain};
-use study::internal::{Purchase, PurchaseReason, PurchasedAmount, PurchasedUnit};
+use study::{Purchase, PurchaseReason, PurchasedAmount, PurchasedUnit};
 
 /// The changes of one month.
 pub(super) struct Step {

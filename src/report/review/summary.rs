@@ -9,8 +9,8 @@ use crate::style::Tone;
 use crate::units::{joined, listed, only_if, plural, quoted, significant};
 use crate::words::capital;
 use itertools::{Itertools, chain};
-use study::internal::{PurchasedUnit, studied_at, timeline_of};
 use study::review::{Case, Concern, LoadRow, Review, ReviewOutcome};
+use study::{PurchasedUnit, studied_at, timeline_of};
 
 /// A large number, and what it means.
 pub(crate) struct Tile {

@@ -4,13 +4,13 @@ use crate::style::Tone;
 use crate::units::{amount, plural, seconds, significant, three_digits};
 use itertools::Itertools;
 use study::capacity::{Bottleneck, Limit, Resource};
-use study::internal::{is_short, studied_at};
 use study::objectives::{Harm, Objective, Verdict};
 use study::review::{
     CapacityAfterLoss, Case, Cell, Concern, Effect, Fill, Footprint, Measurements, NodesAtPeak,
     NotRecommended, Overload, Recommendation, Rejection, Retries, Review, SURGE,
 };
 use study::size::Trial;
+use study::{is_short, studied_at};
 
 /// A smaller share of requests is noise, and so is a smaller factor of a latency.
 pub(super) const MIN_SHARE: f64 = 0.01;

@@ -9,7 +9,7 @@ use maud::Markup;
 use study::assumptions::{AssumedValue, Dependence, FigureRange, Ranges, Subject, Threshold};
 use study::capacity::{Capacity, Case};
 use study::compare::{Comparison, Difference};
-use study::internal::{BOTTLENECK, CAPACITY, WIDE_RANGE};
+use study::{BOTTLENECK, CAPACITY, WIDE_RANGE};
 
 /// So many verdicts, figures and values are shown; the JSON has all.
 const MAX_VERDICTS: usize = 6;

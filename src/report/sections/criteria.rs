@@ -5,7 +5,7 @@ use crate::media::document::Cell;
 use crate::media::{Error, File};
 use crate::units::three_digits;
 use itertools::Itertools;
-use study::internal::{Criterion, Placing, RankInput};
+use study::{Criterion, Placing, RankInput};
 
 /// The heading of the [`shortfalls`].
 pub(crate) const SHORTFALL: &str = "points short";

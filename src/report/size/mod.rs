@@ -15,8 +15,8 @@ use crate::words::bottleneck;
 use crate::words::search::{assumed_stateless, is_default_limit, measured, other_answer, setting};
 use itertools::Itertools;
 use study::advice::Advice;
-use study::internal::ranges_of;
 use study::objectives::{ObjectiveVerdict, Verdict};
+use study::ranges_of;
 use study::size::{Cores, Dependence, Remedy, Size, SizeOutcome, SizedValue, Trial};
 
 /// [`size_document`] for the terminal.
@@ -342,7 +342,7 @@ pub(crate) fn misses_only_limits(trial: &Trial) -> bool {
     !limits.is_empty()
         && stated
             .iter()
-            .all(|one| study::internal::holds(&one.objective, one.verdict, one.value.mean))
+            .all(|one| study::holds(&one.objective, one.verdict, one.value.mean))
 }
 
 pub(crate) fn cause(trial: &Trial) -> Option<String> {

@@ -8,10 +8,10 @@ use crate::units::{self, figure, only_if, percent, required};
 use crate::words::ranking::{Conditions, reasons};
 use crate::words::search::metric;
 use itertools::Itertools;
-use study::internal::{Figure, MetricKey};
 use study::objectives::Verdict;
 use study::shell_line;
 use study::sweep::{Outline, SweepRecord};
+use study::{Figure, MetricKey};
 
 /// The largest number of settings, conditions or objectives that a sentence names.
 const MAX_NAMED: usize = 3;

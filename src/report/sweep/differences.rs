@@ -7,8 +7,8 @@ use crate::units::amount::Amount;
 use crate::words::shorten::broken;
 use itertools::Itertools;
 use study::compare::Verdict;
-use study::internal::{CellDifference, SweepDesign};
 use study::sweep::{Outline, SweepRecord};
+use study::{CellDifference, SweepDesign};
 
 /// Further cells are only in the report and in differences.csv.
 const MAX_ROWS: usize = 60;

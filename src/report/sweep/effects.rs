@@ -11,9 +11,9 @@ use crate::media::latex::{PaperColumn, PaperTable};
 use crate::units::{joined, only_if, quoted};
 use crate::words::shorten::broken;
 use itertools::{Itertools, iproduct};
-use study::internal::{Effects, MetricEffects, NoEffects, SweepDesign};
 use study::record::Estimate;
 use study::sweep::{Outline, SweepRecord};
+use study::{Effects, MetricEffects, NoEffects, SweepDesign};
 
 const TITLE: &str = "Share of the variance that each factor explains";
 /// The name of what no factor explains alone.

@@ -11,7 +11,7 @@ use crate::units::{only_if, plural, recovery_time};
 use crate::words::metric::is_maximum;
 use itertools::Itertools;
 use std::collections::BTreeMap;
-use study::internal::SweepDesign;
+use study::SweepDesign;
 use study::sweep::{Outline, SweepRecord};
 
 /// The main metrics of the cells, and then the effects. With `figure.lines`, each metric has a table, and each line a column.

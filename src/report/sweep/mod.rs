@@ -20,7 +20,7 @@ pub(crate) use choice::objectives;
 pub(crate) use names::{Names, ending};
 pub use page::{sweep_document, sweep_page};
 pub(crate) use report::sweep_report;
-use study::internal::SweepRanking as Ranking;
+use study::SweepRanking as Ranking;
 pub use tables::sweep_files;
 
 #[cfg(test)]

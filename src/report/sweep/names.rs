@@ -4,7 +4,7 @@ use super::chart::words;
 use super::values;
 use itertools::Itertools;
 use std::collections::{BTreeMap, BTreeSet};
-use study::internal::SweepDesign;
+use study::SweepDesign;
 use study::is_of_workload;
 use study::sweep::{Outline, SweepRecord, ValueType};
 

@@ -14,9 +14,9 @@ use crate::words::shorten::{broken, distinct};
 use itertools::Itertools;
 use std::collections::BTreeSet;
 use study::Unit;
-use study::internal::{SweepDesign, baselines};
 use study::objectives::Verdict;
 use study::sweep::{CellResult, Outline, SweepRecord};
+use study::{SweepDesign, baselines};
 use unicode_width::UnicodeWidthStr;
 
 /// The largest number of warnings on the page.

@@ -8,7 +8,7 @@ use crate::media::document::{Cell, Document, Table};
 use crate::style::verdict_mark;
 use crate::units::{count, plural};
 use itertools::Itertools;
-use study::internal::SweepDesign;
+use study::SweepDesign;
 use study::sweep::{Outline, SweepRecord};
 
 /// If there are more figures than this, the others are only in the tables.

@@ -8,7 +8,7 @@ use crate::media::document::{Cell, Document, Table};
 use crate::style::verdict_mark;
 use crate::units::count;
 use study::Better;
-use study::internal::MetricKey;
+use study::MetricKey;
 use study::sweep::{Outline, SweepRecord};
 
 /// So many fit beside each other on a terminal.

@@ -6,7 +6,7 @@ use crate::media::chart::Chart;
 use crate::media::data::{Cells, DataTable, Values};
 use crate::media::{Error, File};
 use itertools::Itertools;
-use study::internal::CellDifference;
+use study::CellDifference;
 use study::sweep::{Method, Outline, SweepRecord, ValueType};
 
 /// The tables of a sweep whose cells are complete, as CSV and Parquet; and

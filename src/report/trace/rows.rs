@@ -2,7 +2,7 @@
 //! of its bar show what it does. A call has its own row only if it made several attempts.
 
 use std::iter::successors;
-use study::internal::is_lost_in_network;
+use study::is_lost_in_network;
 use study::trace::record::{Span, SpanKind, Trace};
 
 /// What a part of a row's bar shows.

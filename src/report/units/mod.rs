@@ -11,8 +11,8 @@ pub(crate) mod interval;
 use itertools::Itertools;
 use std::fmt::Display;
 use study::Unit;
-use study::internal::{Figure, MetricKey};
 use study::objectives::Objective;
+use study::{Figure, MetricKey};
 
 /// Shown in place of a figure that was not measured.
 pub(crate) const NOTHING: &str = "–";

@@ -8,8 +8,8 @@ use crate::units::clock;
 use crate::words::capital;
 use itertools::chain;
 use serde::Serialize;
+use study::When;
 use study::explain::{Explanation, FindingKind};
-use study::internal::When;
 use study::record::{NodeKind, RunRecord};
 
 #[derive(Clone, Debug, Serialize)]
@@ -29,7 +29,7 @@ impl Callout {
     pub(super) fn of(
         record: &RunRecord,
         explanation: &Explanation,
-        diagnosis: &study::internal::Diagnosis,
+        diagnosis: &study::Diagnosis,
     ) -> Option<Self> {
         let mut stories = diagnosis.stories.iter();
         let story = stories.find(

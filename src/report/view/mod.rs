@@ -20,7 +20,7 @@ use diagnosis::Callout;
 use maud::{Markup, html};
 use serde::Serialize;
 use std::collections::BTreeMap;
-use study::internal::explain_and_diagnose;
+use study::explain_and_diagnose;
 use study::record::{RunRecord, Topology};
 use timeline::Timeline;
 

@@ -16,8 +16,8 @@ use crate::units::listed;
 use crate::words::capital;
 use crate::words::slo::{label, measured, target};
 use study::compare::Comparison;
-use study::internal::{Kind, MetricKey, explain_and_diagnose};
 use study::record::{ObjectiveRecord, RunRecord};
+use study::{Kind, MetricKey, explain_and_diagnose};
 
 /// So few differences and changes are shown at the top that the chart is on the first screen.
 const UNFOLDED: usize = 3;

@@ -15,7 +15,7 @@ use crate::style::Style;
 use crate::units::percent;
 use crate::units::{listed, plural, rate};
 use itertools::Itertools;
-use study::internal::{missed_as_written, single_points};
+use study::{missed_as_written, single_points};
 
 use study::weakest::Tipping;
 use study::weakest::{Weakest, WeakestOutcome};

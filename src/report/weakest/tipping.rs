@@ -6,9 +6,9 @@ use crate::media::{Error, File};
 use crate::style::Tone;
 use crate::units::{count, listed, only_if, percent, plural, seconds, significant};
 use crate::words::slo;
-use study::internal::{AsWritten, Kind, detail, unmeasured};
 use study::objectives::Verdict;
 use study::weakest::{Tipping, TippingEffect, TippingPoint};
+use study::{AsWritten, Kind, detail, unmeasured};
 
 const NO_CAUSE: &str = "no single cause stands out";
 

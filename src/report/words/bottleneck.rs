@@ -1,10 +1,10 @@
 //! The bottleneck of a capacity in words.
 
 use crate::units::{only_if, percent};
+use study::QUEUEING;
 use study::capacity::{Bottleneck, Limit, Resource};
-use study::internal::QUEUEING;
 
-pub(crate) use study::internal::is_short;
+pub(crate) use study::is_short;
 
 /// Which service reaches its limit at the capacity, and which of its resources is used up.
 pub(crate) fn words(it: &Bottleneck) -> String {

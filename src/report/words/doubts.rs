@@ -3,7 +3,7 @@
 use super::by_key;
 use crate::units::plural;
 use itertools::Itertools;
-use study::internal::{DOUBT, INCOMPLETE, OPEN_QUESTION};
+use study::{DOUBT, INCOMPLETE, OPEN_QUESTION};
 
 /// Whether a warning is a doubt that begins like this.
 fn begins(warning: &str, start: &str) -> bool {

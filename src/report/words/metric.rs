@@ -2,7 +2,7 @@
 
 use crate::units::figure;
 use study::Unit;
-use study::internal::{Figure, Kind, MetricKey, Statistic};
+use study::{Figure, Kind, MetricKey, Statistic};
 
 /// `p99 of shoppers`, `lost messages of mail`. A workload or a transaction is named only if there are `several`.
 pub(crate) fn metric(name: &str, several: bool) -> String {

@@ -5,7 +5,7 @@ use crate::units::amount::Amount;
 use crate::units::{listed, only_if, significant};
 use crate::words::metric::metric;
 use itertools::{Itertools, chain};
-use study::internal::{Criterion, Lead, MetricKey, Placing, Rationale, TradeOff};
+use study::{Criterion, Lead, MetricKey, Placing, Rationale, TradeOff};
 
 /// The most settings or conditions that a sentence names.
 const MAX_NAMED: usize = 3;

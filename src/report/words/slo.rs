@@ -1,9 +1,9 @@
 //! The SLOs of a run and its harms, in words.
 
 use crate::units::{self, figure};
-use study::internal::{Figure, Kind, MetricKey};
 use study::objectives::Objective;
 use study::record::{Harm, ObjectiveRecord};
+use study::{Figure, Kind, MetricKey};
 
 /// `availability`, `p99`, `delay p99`.
 pub(crate) fn name(objective: &ObjectiveRecord) -> String {

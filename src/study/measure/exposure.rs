@@ -1,6 +1,6 @@
 //! What a fault hits, and which workloads call that. The damage to all others is a cascade.
 
-use model::internal::{CallSite, Caller, Event, EventId, call_sites, timeline};
+use model::{CallSite, Caller, Event, EventId, call_sites, timeline};
 use model::{FaultKind, Model, Place, ServiceId};
 use std::collections::{BTreeMap, BTreeSet};
 

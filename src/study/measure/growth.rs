@@ -5,7 +5,7 @@
 
 use crate::measure::schedule::Schedule;
 use clock::{Duration, Instant};
-use stats::internal::{Reading, Transient};
+use stats::{Reading, Transient};
 use std::ops::RangeInclusive;
 
 /// The measured time is cut into so many parts, and a backlog is read at their edges.

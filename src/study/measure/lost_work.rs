@@ -5,8 +5,8 @@
 use crate::measure::figures::queue::delay_slos;
 use clock::Duration;
 use itertools::Itertools;
-use model::internal::{far_above, mean_time_ns};
 use model::{LatencyQuantile, Model};
+use model::{far_above, mean_time_ns};
 
 /// The highest SLO for the slowest requests or messages. That for the median says nothing about a single one.
 pub(crate) fn tail_limit(slos: &[(LatencyQuantile, Duration)]) -> Option<Duration> {

@@ -33,7 +33,7 @@ use clock::Instant;
 use cluster::LimitOwner;
 use model::Source;
 use stats::Histogram;
-use stats::internal::Transient;
+use stats::Transient;
 use std::collections::BTreeMap;
 
 /// What is added over replications. These are whole numbers, so the order does not matter.

@@ -1,6 +1,6 @@
 //! The endpoints and pools that a request can reach: through calls, queues and transactions, in any version and configuration.
 
-use model::internal::{Action, Caller, actions_in_any_version, calls_behind};
+use model::{Action, Caller, actions_in_any_version, calls_behind};
 use model::{Model, ServiceId, Target};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,9 +1,9 @@
 //! Which parts of a model are connected, by the steps of its handlers.
 
 use crate::record::{Link, LinkKind, Node, NodeKind, Topology};
-use model::internal::CallSite;
-use model::internal::{call_sites, participant_calls};
+use model::CallSite;
 use model::{Model, Step, Target};
+use model::{call_sites, participant_calls};
 use policy::config::LayerConfig;
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,7 +1,7 @@
 //! The limits, timers and events of a model, as a diagnosis needs them.
 
 use super::RunRecord;
-use model::internal::Conflict;
+use model::Conflict;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::sync::OnceLock;

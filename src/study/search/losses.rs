@@ -58,12 +58,12 @@ fn moves(model: &Model, service: usize, lost: &[Place]) -> bool {
         !lost.contains(&Place::Zone(zone)) && !lost.contains(&Place::Node(zone, node))
     };
     if !model.needs_room(service)
-        || model::internal::stays_on_node(model, service)
+        || model::stays_on_node(model, service)
         || lost.contains(&Place::Service(service))
     {
         return false;
     }
-    let tolerated = model::internal::reconciler_settings(model, service).reschedule_after;
+    let tolerated = model::reconciler_settings(model, service).reschedule_after;
     let placed = model.placed();
     placed.places[service].iter().flatten().any(|&own| {
         let size = model.node_size(own.0);
@@ -87,9 +87,9 @@ pub(crate) fn moving(model: &Model, lost: &[Place]) -> Option<Duration> {
                 .instances_at(place)
                 .into_iter()
                 .map(|(service, ..)| service)
-                .filter(|id| model.needs_room(*id) && !model::internal::stays_on_node(model, *id));
+                .filter(|id| model.needs_room(*id) && !model::stays_on_node(model, *id));
             movable.map(move |id| {
-                let waiting = model::internal::reconciler_settings(model, id)
+                let waiting = model::reconciler_settings(model, id)
                     .reschedule_after
                     .unwrap_or(node.reschedule_after);
                 waiting.saturating_add(Duration::from_secs_f64(startup(&model.services[id])))

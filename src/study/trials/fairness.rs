@@ -25,7 +25,7 @@ pub(crate) fn conditions(model: &Model) -> impl PartialEq {
 /// Whether the `sets` of a `changed` model change what happens to it, and are not only another setting of it.
 pub fn changes_conditions(model: &Model, changed: &Model, sets: &[Set]) -> bool {
     let is_of_world = |path: &str| matches!(path.split('.').next(), Some("faults" | "network"));
-    let events = |model| model::internal::timeline(model).len();
+    let events = |model| model::timeline(model).len();
     conditions(model) != conditions(changed)
         || events(model) != events(changed)
         || sets.iter().any(|set| is_of_world(&set.path))

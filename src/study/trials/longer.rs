@@ -10,7 +10,7 @@ use crate::trials::effort::Effort;
 use crate::trials::outcome::Outcome;
 use crate::trials::times::Times;
 use clock::Instant;
-use model::internal::{EventId, timeline};
+use model::{EventId, timeline};
 use model::{FaultKind, Model, Source};
 
 /// Longer runs have random numbers of their own.

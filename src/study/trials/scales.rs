@@ -2,8 +2,8 @@
 
 use crate::measure::topology::{has_cache, steps};
 use clock::Duration;
-use model::internal::{balancer_cache, has_action, timeline};
 use model::{CacheContent, Discovery, Model, Service, ServiceId, Sharing, Source, Step, Warmup};
+use model::{balancer_cache, has_action, timeline};
 use policy::config::{LayerConfig, Span};
 
 /// A run is measured for so many times its slowest job, so that most jobs which begin in it also end in it.
@@ -314,7 +314,7 @@ pub(super) fn rebalance(model: &Model) -> f64 {
     let replicas = model
         .queues
         .iter()
-        .map(|queue| model::internal::queue_settings(model, queue).replicas);
+        .map(|queue| model::queue_settings(model, queue).replicas);
     let failovers = replicas
         .filter(|replicas| replicas.count > 1)
         .map(|replicas| replicas.session.as_secs_f64());

@@ -16,7 +16,7 @@ use crate::trials::progress::Progress;
 use crate::trials::run::Options;
 use crate::trials::trial::Trial;
 use clock::Instant;
-use cluster::internal::ProfilePlan;
+use cluster::ProfilePlan;
 use cluster::{EndReason, Ended, World};
 use model::Model;
 use std::sync::OnceLock;
@@ -141,7 +141,7 @@ impl<'a> Simulator<'a> {
         let is_profiled = self.causes && number < PROFILED_REPLICATIONS;
         if is_profiled {
             let (duration, is_complete) = (self.model.run.duration, self.has_complete_profile);
-            cluster::internal::profile(
+            cluster::profile(
                 &mut trial.world,
                 ProfilePlan {
                     duration,

@@ -22,7 +22,7 @@ use crate::trials::simulator::{Simulated, Simulator};
 use clock::{Duration, Instant};
 use cluster::EndReason;
 use model::Model;
-use model::internal::has_faults;
+use model::has_faults;
 use std::borrow::Cow;
 use std::sync::{Mutex, OnceLock, PoisonError};
 

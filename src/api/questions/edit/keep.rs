@@ -6,7 +6,7 @@ use crate::{Error, Project};
 use itertools::Itertools;
 use model::{Document, WrittenValue};
 use std::iter::{empty, successors};
-use study::internal::changed_paths;
+use study::changed_paths;
 
 request! {
     /// Edits that become a scenario.

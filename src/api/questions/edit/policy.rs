@@ -66,7 +66,7 @@ impl Policies for Document {
         let key = |(_, layer): (String, Rc<WrittenValue>)| match layer
             .children()
             .into_iter()
-            .find(|(key, _)| key != model::internal::CANCELS)
+            .find(|(key, _)| key != model::CANCELS)
         {
             Some((key, _)) => key,
             None => layer.word().to_owned(),

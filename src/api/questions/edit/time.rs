@@ -2,7 +2,7 @@
 
 use super::find;
 use clock::Duration;
-use model::internal::{Action, actions};
+use model::{Action, actions};
 use model::{Document, Model, Target, WrittenValue, parse_duration};
 
 /// The mean time for which an endpoint computes and waits, without its calls; to three digits.

@@ -68,7 +68,7 @@ fn described(
         .unwrap_or_default();
     let method = route.split_once(' ').map(|(first, _)| first.to_uppercase());
     let is_method = |word: &String| ["POST", "PUT", "PATCH", "DELETE", "HEAD"].contains(&&**word);
-    let path = import::internal::path_template(route);
+    let path = import::path_template(route);
     let path = (!path.is_empty() && !path.contains("://")).then(|| path.replace(' ', "%20"));
     let mut own = json!({
         "name": workload.name,

@@ -2,9 +2,9 @@
 
 use crate::Set;
 use crate::project::Input;
-use import::internal::{LibraryChange, eureka_change, kafka_change, library_changes};
-use model::internal::{effective_layers, queue_settings};
+use import::{LibraryChange, eureka_change, kafka_change, library_changes};
 use model::{Loaded, MessageQueue};
+use model::{effective_layers, queue_settings};
 use std::collections::BTreeSet;
 use study::advice::{Advice, ByHand, LibraryBlock};
 
@@ -34,7 +34,7 @@ fn blocks(before: &Loaded, after: &Loaded, policy: usize) -> Vec<LibraryBlock> {
     if old == new {
         return Vec::new();
     }
-    let calls = model::internal::call_sites(model)
+    let calls = model::call_sites(model)
         .into_iter()
         .filter(|call| call.policy == Some(policy));
     let services =

@@ -79,7 +79,7 @@ impl Render for FitResult {
 
     fn markdown(&self) -> Option<String> {
         let next = self.ending(|command| format!("\n{}\n", code_block("sh", command)));
-        let notes = report::internal::markdown_notes(&self.notes);
+        let notes = report::markdown_notes(&self.notes);
         Some(report::fit::document(&self.fit).markdown() + &notes + &next)
     }
 }

@@ -5,8 +5,8 @@ use crate::{Error, Project};
 use model::{Dimension, parse_quantity};
 use std::io::BufRead;
 use std::path::Path;
+use study::Figure;
 use study::fit::Target;
-use study::internal::Figure;
 use study::validation::KnownAnswer;
 use study::{StudyError, Unit};
 

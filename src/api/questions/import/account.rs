@@ -2,7 +2,7 @@
 
 use crate::Style;
 use import::{GapKind, MetricUse, MetricsAccount};
-use report::internal::{rate, short_list};
+use report::{rate, short_list};
 
 /// The lines of each list that fit one screen together. The notes have all gaps, and JSON has everything.
 const SHOWN: usize = 6;

@@ -7,8 +7,8 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use study::assumptions::{Assumed, ranked};
 use study::fit::{FittedValue, Unknown, calibrate, compare};
-use study::internal::{Figure, Statistic};
 use study::validation::{CheckedFigure, median_error};
+use study::{Figure, Statistic};
 use study::{Progress, StudyError, Unit};
 
 /// The events that a search may take, in about so many models, and two for each assumed value.
@@ -238,7 +238,7 @@ impl Calibration {
         };
         let agrees = self.doubt().is_none();
         if agrees && has_gaps {
-            return report::internal::unjudged_summary(&title, &self.values, &lines, style);
+            return report::unjudged_summary(&title, &self.values, &lines, style);
         }
         report::fit::summary(&title, agrees, &self.values, &lines, style)
     }

@@ -7,14 +7,14 @@ use crate::measured::{ENOUGH, Step, Steps, TOLERANCE, Traced};
 use crate::range::{CapacityRange, Evidence};
 use crate::{Agreement, Style};
 use clock::Duration;
-use import::internal::{RecordedUse, least_work};
 use import::{GapKind, MetricsAccount};
+use import::{RecordedUse, least_work};
 use model::{Alternatives, Loaded, Model, Set, Template, Warmup};
-use report::internal::{rate, resource};
+use report::{rate, resource};
 use schemars::JsonSchema;
 use serde::Serialize;
 use study::assumptions::{Assumed, Ranges, ranked};
-use study::internal::first_limit;
+use study::first_limit;
 use study::{Load, Options, Progress, StudyError, Unit};
 
 /// Assumptions are ranked at this multiple of the load: at the traced one, few of them show.
@@ -340,13 +340,13 @@ impl SelfCheck {
             let why = self.why_unmeasured.unwrap_or("there are no traces");
             let verb = if count == 1 { "value is" } else { "values are" };
             let title = format!("latency is not checked: {why}, and {count} {verb} assumed");
-            return report::internal::unjudged_summary(&title, &[], &[], style);
+            return report::unjudged_summary(&title, &[], &[], style);
         }
         let mut lines = match (&self.agreement, &self.failure) {
             _ if let Some(calibration) = &self.calibration => calibration.page(has_gaps, style),
             (Some(it), _) if has_gaps && !it.figures.is_empty() && it.disagreeing() == 0 => {
                 let title = format!("latency against the traces: all {} metrics agree", it.figures.len());
-                report::internal::unjudged_summary(&title, &[], &[], style)
+                report::unjudged_summary(&title, &[], &[], style)
             }
             (Some(it), _) => report::validation::summary(&it.figures, it.undecided.len(), style),
             (None, Some(why)) => format!("not checked: {why}\n"),

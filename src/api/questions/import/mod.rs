@@ -19,7 +19,7 @@ use crate::request::request;
 use crate::values::values;
 use crate::{Answer, Destination, Error, ErrorKind, Job, Project, Question};
 use crate::{Rate, Render, Set, Style, Written, limits};
-use import::internal::{Findings, Hints};
+use import::{Findings, Hints};
 use import::{Imported, Importer, Options, Source, Unreadable};
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -27,7 +27,7 @@ use std::io::{self, BufRead, Read};
 use std::path::{Path, PathBuf};
 use study::TimeLimit;
 use study::assumptions::{Assumed, Ranges};
-use study::internal::{Limits, begin_open_part, why_stopped};
+use study::{Limits, begin_open_part, why_stopped};
 
 /// The lines of a screen of 24 that are left for the summary and the questions.
 const MAX_LINES: usize = 19;
@@ -100,13 +100,12 @@ pub struct Note {
 impl ImportResult {
     /// A wide range of the capacity, what was read, and how well the model fits it.
     fn summary(&self, style: &Style) -> String {
-        let range = report::internal::wide_capacity(
+        let range = report::wide_capacity(
             self.assumptions.as_ref(),
             self.next_recording.as_slice(),
             style,
         );
-        let read =
-            report::internal::unjudged_summary(&self.read, &[], self.stopped.as_slice(), style);
+        let read = report::unjudged_summary(&self.read, &[], self.stopped.as_slice(), style);
         range.unwrap_or_default() + &read + &self.check.page(style)
     }
 }
@@ -134,9 +133,8 @@ impl Render for ImportResult {
             ),
         ];
         let sections = sections.iter().filter(|(_, lines)| !lines.is_empty());
-        let sections = sections.map(|(title, lines)| {
-            format!("## {title}\n{}", report::internal::markdown_notes(lines))
-        });
+        let sections =
+            sections.map(|(title, lines)| format!("## {title}\n{}", report::markdown_notes(lines)));
         Some(Vec::from_iter(sections).join("\n"))
     }
 
@@ -400,7 +398,7 @@ pub(crate) fn read(
             .in_file(Path::new(&it.name))
             .at_line(it.line)
     };
-    let (imported, findings) = import::internal::import(&importer, hints, sources.collect());
+    let (imported, findings) = import::import_with_hints(&importer, hints, sources.collect());
     Ok((imported.map_err(broken), findings))
 }
 

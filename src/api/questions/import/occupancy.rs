@@ -1,13 +1,13 @@
 //! Compares the connections, threads and CPU that a model uses with the recorded ones. They decide its capacity.
 
 use crate::Style;
-use import::internal::{RecordedUse, UsedResource};
+use import::{RecordedUse, UsedResource};
 use model::Model;
-use report::internal::{rate, unjudged_summary};
+use report::{rate, unjudged_summary};
 use schemars::JsonSchema;
 use serde::Serialize;
+use study::FirstLimit;
 use study::capacity::{Bottleneck, Resource};
-use study::internal::FirstLimit;
 
 /// The capacity is off by as much as the use of its bottleneck.
 const TOLERANCE: f64 = 0.15;
@@ -158,7 +158,7 @@ pub(super) fn capacity_line(capacity: Option<&CapacityEstimate>, style: &Style) 
             bottleneck,
             is_checked,
         }) => {
-            let (owner, resource) = report::internal::resource(bottleneck);
+            let (owner, resource) = report::resource(bottleneck);
             let limit = format!("{owner} runs out of {resource} at about {}", rate(*load));
             if *is_checked {
                 format!("capacity: {limit}")

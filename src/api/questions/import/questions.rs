@@ -4,7 +4,7 @@ use crate::Style;
 use crate::range::CapacityRange;
 use import::{Gap, GapKind};
 use model::Assumption;
-use report::internal::{rate, short_list};
+use report::{rate, short_list};
 use schemars::JsonSchema;
 use serde::Serialize;
 
@@ -32,7 +32,7 @@ pub struct OpenQuestion {
 /// What the model lacks comes first, as no range covers its effect. Then follow the assumptions that move the capacity
 /// most, and then what is merely uncertain.
 pub(super) fn all(
-    asked: Vec<import::internal::Question>,
+    asked: Vec<import::Question>,
     gaps: &[Gap],
     (range, effects): (Option<&CapacityRange>, &[(&Assumption, [f64; 2])]),
 ) -> Vec<OpenQuestion> {

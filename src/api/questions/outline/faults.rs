@@ -32,7 +32,7 @@ pub(super) struct Action {
 impl Controls<'_> {
     pub(super) fn faults(&self) -> Vec<FaultPart> {
         let model = &self.loaded.model;
-        let faults = model::internal::fault_events(model).map(|(fault, event)| {
+        let faults = model::fault_events(model).map(|(fault, event)| {
             let (id, what) = (event.path, fault.kind.label(model));
             FaultPart {
                 label: match fault.when {

@@ -15,7 +15,7 @@ use caches::CachePart;
 use calls::{Calls, links};
 use controls::{Control, Controls, Kind};
 use faults::{Action, FaultPart};
-use model::internal::is_stateful;
+use model::is_stateful;
 use model::{LoadLevel, Loaded, Model, Place, Scenario, Source};
 use routes::{Route, routes};
 use schemars::JsonSchema;
@@ -313,7 +313,7 @@ fn machines(controls: &Controls<'_>) -> Vec<Machine> {
 }
 
 fn scenario(model: &Model, scenario: Scenario) -> ScenarioPart {
-    let is_setting = !study::internal::changes_conditions(model, &scenario.model, &scenario.sets);
+    let is_setting = !study::changes_conditions(model, &scenario.model, &scenario.sets);
     let sets = scenario.sets.into_iter().filter(|set| set.path != "name");
     let changes = sets.map(|set| Change::new(set.path, set.value)).collect();
     ScenarioPart {

@@ -1,7 +1,7 @@
 //! The routes of requests through the diagram. They follow endpoints, because the arrows between services also join
 //! up to routes that no request takes: a gateway calls `order`, but not for the users who only search.
 
-use model::internal::{Action, Caller, actions_in_any_version, call_sites};
+use model::{Action, Caller, actions_in_any_version, call_sites};
 use model::{Model, Target};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::iter::successors;

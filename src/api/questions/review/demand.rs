@@ -8,8 +8,8 @@ use crate::{Error, Project};
 use itertools::Itertools;
 use model::{Model, Source};
 use study::Load;
-use study::internal::{Forecast, ForecastFile, WorkloadForecast, growth_rates};
 use study::review::{Month, ReviewPlan};
+use study::{Forecast, ForecastFile, WorkloadForecast, growth_rates};
 
 /// Each month takes runs of its own.
 const MAX_MONTHS: u32 = 60;

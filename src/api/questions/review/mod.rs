@@ -100,7 +100,7 @@ impl Question for ReviewRequest {
         plan.effort = self.effort;
         plan.as_assumed = self.as_assumed;
         if self.no_risks {
-            study::internal::skip_risks(&mut plan);
+            study::skip_risks(&mut plan);
         }
         let destination = Destination::new(format!("{}-review", loaded.model.name), &input.file);
         let project = project.clone();
@@ -123,12 +123,7 @@ impl Question for ReviewRequest {
             let file = ModelFile::new(&name, &loaded, &sets);
             let mut record = study::review::review(&input.template, &loaded, file, &plan, progress)
                 .map_err(located)?;
-            super::export::add_to(
-                study::internal::all_advice(&mut record),
-                &project,
-                &input,
-                &sets,
-            );
+            super::export::add_to(study::all_advice(&mut record), &project, &input, &sets);
             if let Some(range) = &range {
                 let found = record.headroom.as_ref().map(|headroom| &headroom.capacity);
                 range.add_to(&mut record.assumptions, found, &loaded);

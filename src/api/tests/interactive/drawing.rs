@@ -172,6 +172,6 @@ fn a_new_database_is_stateful_and_a_new_service_is_not() {
         ("add services.b", "service"),
     ]);
     let model = model::read(&text, "model.yaml", &(), &[]).unwrap().model;
-    let stateful = [3, 4].map(|service| model::internal::is_stateful(&model, service));
+    let stateful = [3, 4].map(|service| model::is_stateful(&model, service));
     assert_eq!(stateful, [Some(true), Some(false)]);
 }

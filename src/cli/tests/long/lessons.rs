@@ -4,7 +4,7 @@ use Lesson::{Cause, Figure, Worse};
 use serde_json::json;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
-use study::internal::{Factor, explain_and_diagnose};
+use study::{Factor, explain_and_diagnose};
 use study::{Options, Progress};
 
 #[derive(Debug)]

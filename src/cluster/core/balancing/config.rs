@@ -4,7 +4,7 @@ use super::hosts::{EnvoyRules, Rules};
 use super::shards::Shards;
 use clock::Duration;
 use engine::{Bits, Keyed, stream_key};
-use model::internal::{BalancerPreset, ConnectsTo, balancer_options};
+use model::{BalancerPreset, ConnectsTo, balancer_options};
 use model::{Discovery, Model, Reconnect, Service};
 use policy::config::{BalancerConfig, ConnectionConfig, ExtendedOutlier, PriorityLevels};
 use policy::custom::balancer::CustomBalancerConfig;
@@ -70,7 +70,7 @@ impl BalancingConfig {
                 closes_on_timeout: model.service_options(id).closes_on_timeout,
                 has_dns: matches!(service.discovery, Discovery::Dns { .. }),
                 has_health_checks: matches!(service.discovery, Discovery::HealthCheck(_))
-                    && model::internal::discovery_preset(model, id).is_none(),
+                    && model::discovery_preset(model, id).is_none(),
                 panic_threshold,
                 initial_instances: service.initial_instances(),
                 needs_slots: service.request_slots().is_some(),

@@ -7,7 +7,7 @@ use clock::Instant;
 use engine::{Bits, Keyed};
 use policy::Usable;
 use policy::balance::Balancer;
-use policy::custom::balancer::internal::set_load;
+use policy::custom::balancer::set_load;
 
 /// Separates the draws of a balancer from the other draws of an attempt.
 const BALANCER: u64 = 0x6261_6c61_6e63_6572;

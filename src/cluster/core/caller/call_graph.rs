@@ -8,7 +8,7 @@ use crate::core::network::location::Location;
 use crate::core::{Address, Core, DrawNumbers, Edge, NONE, PeersId, Program, SlotId};
 use crate::facts::BulkheadFact;
 use engine::stream_key;
-use model::internal::has_failover;
+use model::has_failover;
 use model::{Model, PolicyId, Target};
 use policy::config::ExtendedPolicy;
 use policy::{BulkheadCounts, Pipeline};
@@ -294,7 +294,7 @@ impl Core {
             timers,
             has_breakers: pipeline.breaker_state().is_some(),
             has_bulkheads: pipeline.bulkhead_counts().is_some(),
-            deadline_timers: policy::internal::deadline_timers(&pipeline, &config).into(),
+            deadline_timers: policy::deadline_timers(&pipeline, &config).into(),
             hedged: pipeline.is_hedged(),
             reported_breakers: (0, 0),
             reported_bulkheads: BulkheadCounts::default(),

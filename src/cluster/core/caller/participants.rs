@@ -8,8 +8,8 @@ use super::state::{CallMode, PINNED, Site};
 use crate::core::id::{RevisionId, SiteId};
 use crate::core::{CallId, Core, NONE, SlotId};
 use engine::Stamp;
-use model::internal::{participant_calls, transaction_options};
 use model::{Model, PolicyId, Target};
+use model::{participant_calls, transaction_options};
 use policy::{CallEvent, Outcome, TimerId};
 use std::collections::BTreeSet;
 

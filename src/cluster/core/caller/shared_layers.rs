@@ -10,7 +10,7 @@ use crate::core::{Core, SlotId};
 use crate::facts::BulkheadFact;
 use crate::observer::Reporter;
 use policy::config::LayerConfig;
-use policy::internal::{retire, swap_layer};
+use policy::{retire, swap_layer};
 
 /// A layer of a channel whose state other channels use, too.
 #[derive(Clone, Copy, Debug)]

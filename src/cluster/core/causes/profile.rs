@@ -257,7 +257,7 @@ impl Core {
         }
     }
 
-    /// See [`crate::internal::sum_profile`].
+    /// See [`crate::sum_profile`].
     pub(crate) fn sum_profile(
         &mut self,
         limits: &BTreeMap<Subject, Vec<Duration>>,

@@ -6,9 +6,7 @@
 
 use super::store::TakenBack;
 use crate::core::{Core, OrderId, Program, TaskId};
-use model::internal::{
-    Action, Caller, EndpointKind, actions_in_any_version, calls_behind, endpoint_kind,
-};
+use model::{Action, Caller, EndpointKind, actions_in_any_version, calls_behind, endpoint_kind};
 use model::{Model, Participant, ServiceId, Table, Target, TransactionProtocol};
 use std::collections::BTreeMap;
 

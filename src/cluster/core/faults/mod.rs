@@ -13,7 +13,7 @@ use crate::core::network::location::contains;
 use crate::core::{Address, Core, Event, Notice, SlotId, Table, sampler};
 use clock::{Duration, Instant};
 use engine::{Bits, Keyed, Sampler, Stamp, Stream, stream_key};
-use model::internal::Disruption;
+use model::Disruption;
 use model::{CrashMode, FaultKind, Model, Occurrence, Part, Place, ZoneId};
 use policy::Outcome;
 
@@ -96,9 +96,9 @@ pub(crate) fn faults(
                 kind,
                 instances: place.map_or_else(Vec::new, |place| located(place, all_instances)),
                 active: false,
-                outcome: model::internal::error_outcome(model, number as usize),
-                disruption: model::internal::disruption(model, number as usize),
-                tcp_timeout: model::internal::tcp_timeout(model, number as usize),
+                outcome: model::error_outcome(model, number as usize),
+                disruption: model::disruption(model, number as usize),
+                tcp_timeout: model::tcp_timeout(model, number as usize),
                 stream: Stream::new(key("times")),
                 victims: Keyed::new(key("instances")),
             });

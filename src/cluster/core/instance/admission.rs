@@ -268,8 +268,7 @@ impl Core {
                 if let Some(at) = rejected.retry_at {
                     *entry(&mut self.permits.pushbacks, root) = (task.key, at.since(self.now));
                 }
-                let limit = policy::internal::has_limited_rate(&guard.admission)
-                    .then_some(Detail::RateLimit);
+                let limit = policy::has_limited_rate(&guard.admission).then_some(Detail::RateLimit);
                 self.turn_away(root, limit.is_none(), limit);
                 false
             }
@@ -289,7 +288,7 @@ impl Core {
             .shown(context, (task.origin, &self.workloads), deadline);
         let instance = &mut self.instances[task.instance];
         let is_gone = |task| self.tasks[TaskId::from(task)].state == TaskState::Zombie;
-        let oldest = policy::internal::oldest_since(&instance.queue, is_gone);
+        let oldest = policy::oldest_since(&instance.queue, is_gone);
         shown.queue_length = Some(instance.waiting);
         shown.queue_age = Some(self.now.since(oldest.unwrap_or(self.now)));
         // Its draws leave those of the other checks as they are.
@@ -358,7 +357,7 @@ impl Core {
         let is_gone = |task| self.tasks[TaskId::from(task)].state == TaskState::Zombie;
         if let Some(guard) = &mut instance.guard
             && guard.config.1.is_some_and(|it| it.queue_wait.is_some())
-            && let Some(since) = policy::internal::passed_over_since(&instance.queue, is_gone)
+            && let Some(since) = policy::passed_over_since(&instance.queue, is_gone)
         {
             guard.queue_changed(self.now, instance.waiting, self.now.since(since));
         }

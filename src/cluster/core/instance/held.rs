@@ -5,7 +5,7 @@ use super::Instance;
 use crate::core::data::compensations::Compensations;
 use crate::core::{Core, Kill, NONE, Notice, Program, SlotId, TaskId};
 use engine::{Bits, Keyed};
-use model::internal::{Action, has_action};
+use model::{Action, has_action};
 use model::{Memory, Model, ScaleMetric};
 
 /// Draws the number of requests after which an instance is recycled.

@@ -38,8 +38,8 @@ use capacity::Counted;
 use clock::{Duration, Instant};
 use engine::{Sampler, Stamp};
 use meter::Meter;
-use model::internal::{balancer_options, passes_on_failures};
 use model::{Abandoned, CrashMode, Discovery, Model, Placed, Threading, ZoneId};
+use model::{balancer_options, passes_on_failures};
 use policy::Queue;
 use processor_sharing::ProcessorSharing;
 use protocol::ordered_map::OrderedMap;
@@ -370,22 +370,20 @@ pub(super) fn services(model: &Model) -> Vec<ServiceState> {
             || model.is_drained(number)
             || service.autoscale.is_some()
             || model.service_options(number).recycle.is_some()
-            || model::internal::disruptions_of(model, number)
-                .next()
-                .is_some()
+            || model::disruptions_of(model, number).next().is_some()
             || model.deployments.iter().any(|d| d.service == number),
         announces_successors: service.has_leader()
             || matches!(
                 service.discovery,
                 Discovery::Static | Discovery::HealthCheck(_)
-            ) && model::internal::discovery_preset(model, number).is_none(),
+            ) && model::discovery_preset(model, number).is_none(),
         sends_goaway: balancer_options(model, number).grpc().is_some(),
         leader: None,
         passes_on_failures: passes_on_failures(model, number),
         canaries: None,
         writes: (service.standby.as_ref()).map_or_else(Vec::new, |it| it.writes.clone()),
         write_log: (service.standby.as_ref()).map_or_else(WriteLog::default, |_| {
-            let lag = model::internal::standby_lag(model, number);
+            let lag = model::standby_lag(model, number);
             WriteLog::new(model.slots(number), lag.unwrap_or(Duration::ZERO))
         }),
         scales_to_zero: service.autoscale.as_ref().is_some_and(|it| it.min == 0),

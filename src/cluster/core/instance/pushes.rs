@@ -2,7 +2,7 @@
 
 use crate::core::{Core, Notice, SlotId};
 use model::Model;
-use model::internal::PushPlan;
+use model::PushPlan;
 
 /// The state of the configuration centre. Each change of it has a serial number.
 #[derive(Debug, Default)]

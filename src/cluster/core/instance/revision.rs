@@ -84,11 +84,7 @@ impl Revisions {
             slow: revision.slow,
             errors: revision.errors,
             corrupt: revision.corrupt,
-            is_never_ready: model::internal::is_never_ready(
-                model,
-                revision.service,
-                revision.version,
-            ),
+            is_never_ready: model::is_never_ready(model, revision.service, revision.version),
             is_same: (revision.policies == model.policies
                 || policies_at(model, revision.service)
                     .all(|at| revision.policies.get(at) == model.policies.get(at)))

@@ -39,7 +39,7 @@ pub(crate) enum Notice {
     /// A `stop` or a `drain`, by its number among the faults, reaches an instance or leaves it.
     Disrupted {
         instance: SlotId,
-        by: (u32, model::internal::Disruption),
+        by: (u32, model::Disruption),
         begins: bool,
     },
     /// The node of an instance has been lost for as long as its service tolerates.

@@ -2,7 +2,7 @@
 //!
 //! docs/how-it-works.md has the same list, and the test of partitions takes its exceptions from here.
 
-use model::internal::{
+use model::{
     Action, DiscoveryPreset, FailoverAgent, discovery_preset, failover_agent, failover_voters,
     has_action, is_reconciled, transaction_options,
 };
@@ -81,7 +81,7 @@ fn is_controlled(model: &Model, service: ServiceId) -> bool {
 
 fn has_name(model: &Model, service: ServiceId) -> bool {
     matches!(model.services[service].discovery, Discovery::Dns { .. })
-        || model::internal::eureka(model, service).is_some_and(|it| it.workloads_bypass)
+        || model::eureka(model, service).is_some_and(|it| it.workloads_bypass)
 }
 
 fn has_shared_variable(model: &Model) -> bool {

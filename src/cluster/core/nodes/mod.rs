@@ -154,9 +154,8 @@ impl Nodes {
                 weight: (model.requests(number).cpu).map(|cpu| (cpu * PARTS).round() as u64),
                 cpu_share: model.cpu_share(number),
                 zones: model.zones_of(number),
-                stays: model::internal::stays_on_node(model, number),
-                reschedule_after: model::internal::reconciler_settings(model, number)
-                    .reschedule_after,
+                stays: model::stays_on_node(model, number),
+                reschedule_after: model::reconciler_settings(model, number).reschedule_after,
                 node_timeout: match &service.discovery {
                     Discovery::Kubernetes(kubernetes) => kubernetes.node_timeout,
                     _ => Duration::ZERO,

@@ -6,7 +6,7 @@ use super::{AgentCheck, part_of};
 use crate::core::{Core, InstanceId, SlotId};
 use crate::discovery::view::Listing;
 use clock::{Duration, Instant};
-use model::internal::ConsulCheck;
+use model::ConsulCheck;
 
 /// An agent that finds a server or learns of a new leader syncs within this time (`serverUpIntv` in `agent/ae/ae.go`).
 const SYNC_STAGGER: Duration = Duration::from_secs(3);

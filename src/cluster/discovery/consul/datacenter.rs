@@ -4,7 +4,7 @@ use super::{TimerKind, deadline, part_of, runs, serf};
 use crate::core::{Address, Core, SlotId};
 use clock::{Duration, Instant};
 use engine::{Keyed, Stream};
-use model::internal::{Datacenter as Settings, disruption};
+use model::{Datacenter as Settings, disruption};
 use model::{FaultKind, Model, Place};
 
 /// A connection between agents is pinged at this interval, and closed if no response comes in time (yamux's defaults).

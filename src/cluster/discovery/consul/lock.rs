@@ -4,7 +4,7 @@ use super::datacenter::{Datacenter, Process};
 use super::{part_of, runs};
 use crate::core::{Address, Core, Notice, SlotId};
 use clock::{Duration, Instant};
-use model::internal::SessionLock;
+use model::SessionLock;
 
 /// The leader ends a session after this many TTLs without a renewal (`SessionTTLMultiplier`).
 const TTL_MULTIPLIER: u64 = 2;

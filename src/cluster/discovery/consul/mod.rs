@@ -23,7 +23,7 @@ use datacenter::Datacenter;
 use engine::{Bits, Keyed};
 use lock::Lock;
 use model::Model;
-use model::internal::{DiscoveryPreset, FailoverAgent, discovery_preset, failover_agent};
+use model::{DiscoveryPreset, FailoverAgent, discovery_preset, failover_agent};
 
 pub(super) use watch::Watch;
 

@@ -4,7 +4,7 @@
 use super::part_of;
 use clock::Duration;
 use engine::Bits;
-use model::internal::Datacenter;
+use model::Datacenter;
 use protocol::discovery::GossipConfig;
 
 /// `SuspicionMult`, `SuspicionMaxTimeoutMult`, `RetransmitMult` and `GossipNodes` of a local network.

@@ -110,7 +110,7 @@ fn impossible_latencies(model: &Model, record: &RunRecord) -> Vec<String> {
         .iter()
         .enumerate()
         .filter_map(|(at, workload)| {
-            let (name, ceiling) = (&workload.name, study::internal::latency_ceiling(model, at));
+            let (name, ceiling) = (&workload.name, study::latency_ceiling(model, at));
             let longest = record.workloads[name].mean("latency_ms.max")?;
             (longest > ceiling + ROUNDING).then(|| format!("{name} took {longest} of {ceiling} ms"))
         });

@@ -1,7 +1,7 @@
 //! Observes every fact of a run and keeps its own counts, to check that every fact is possible.
 
 use clock::{Duration, Instant};
-use model::internal::{Action, balancer_options, has_action};
+use model::{Action, balancer_options, has_action};
 use model::{Discovery, FaultKind, Model, Scheduling, Threading};
 use policy::Outcome;
 use std::collections::BTreeMap;

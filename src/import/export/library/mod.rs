@@ -30,7 +30,7 @@ pub struct LibraryChange {
     pub by_hand: Vec<Note>,
 }
 
-/// The changes between two results of `model::internal::effective_layers`, for the calls to these services.
+/// The changes between two results of `model::effective_layers`, for the calls to these services.
 pub fn library_changes(before: &Json, after: &Json, services: &[&str]) -> Vec<LibraryChange> {
     let mut layers = entries(before).chain(entries(after));
     let Some(first_preset) = layers.find_map(|(kind, settings)| preset_of(kind, settings)) else {

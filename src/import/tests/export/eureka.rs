@@ -3,7 +3,7 @@
 use super::{applied, export};
 use crate::common::{has, imported, lacks};
 use serde_json::{Value, json};
-use stormglass_import::internal::eureka_change;
+use stormglass_import::eureka_change;
 
 const COMPOSE: &str = "\
 services:

@@ -3,7 +3,7 @@
 use super::patched;
 use crate::common::has;
 use serde_json::json;
-use stormglass_import::internal::kafka_change;
+use stormglass_import::kafka_change;
 
 const SETS: &str = "queues.kafka-messages.prefetch=20;queues.kafka-messages.sharing.exclusive.session=10s;\
                     queues.kafka-messages.sharing.exclusive.rebalance.static=true";

@@ -1,9 +1,9 @@
 //! A change of a policy in a library's keys: importing them gives the changed policy.
 
 use crate::common::imported;
-use model::internal::effective_layers;
+use model::effective_layers;
 use model::{Loaded, Set};
-use stormglass_import::internal::{LibraryChange, library_changes};
+use stormglass_import::{LibraryChange, library_changes};
 
 fn with_policy(layers: &str, sets: &str) -> Loaded {
     let text = format!(

@@ -317,7 +317,7 @@ services:
     let files = [("compose.yaml", compose)];
     let (model, _) = crate::common::imported(&files);
     let loaded = model::read(&model, "m.yaml", &(), &[]).unwrap();
-    let found = model::internal::conflicts(&loaded.model);
+    let found = model::conflicts(&loaded.model);
     assert_eq!(found[0].path, "services.db.connections.max");
     assert_eq!(loaded.sources.json(&found[0].path), Some(97.into()));
     for set in ["services.db.connections.max=197", "services.db.workers=200"] {

@@ -49,7 +49,7 @@ impl Folder {
             .json("doubts")
             .unwrap_or(Value::Array(Vec::new()));
         let mut all: Vec<String> = serde_json::from_value(all).unwrap();
-        all.retain(|doubt| !doubt.starts_with(model::internal::OPEN_QUESTION));
+        all.retain(|doubt| !doubt.starts_with(model::OPEN_QUESTION));
         all
     }
 

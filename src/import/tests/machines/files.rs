@@ -172,7 +172,7 @@ fn only_some_pods_leave_a_lost_node_and_only_after_their_toleration() {
             model.node_size(0).reschedule_after.as_nanos(),
             350_000_000_000
         );
-        assert_eq!(model::internal::stays_on_node(&model, 0), stays);
+        assert_eq!(model::stays_on_node(&model, 0), stays);
         assert_eq!(model.services[0].instances, instances);
     }
 }

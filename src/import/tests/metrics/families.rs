@@ -4,7 +4,7 @@
 use super::recording::{Recording, SCRAPE, labels, steady};
 use super::{has, is_near, lacks, means};
 use serde_json::json;
-use stormglass_import::internal::Catalog;
+use stormglass_import::Catalog;
 
 /// The histograms of servers and of clients, and the labels of `web`, of its failures, of its calls, and of `stock`.
 const FAMILIES: [[&str; 6]; 7] = [

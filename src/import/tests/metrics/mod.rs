@@ -14,7 +14,7 @@ mod routes;
 
 use crate::common::{has, lacks};
 use model::{Distribution, Model, Step};
-use stormglass_import::{Importer, MetricsAccount, Options, Source, internal};
+use stormglass_import::{Importer, MetricsAccount, Options, Source};
 
 #[track_caller]
 fn is_near(found: f64, right: f64, text: &str) {
@@ -84,9 +84,9 @@ fn with_account(files: &[(&str, &[u8])], named: &[&str]) -> (String, MetricsAcco
         name: "test".into(),
         ..Options::default()
     };
-    let (imported, findings) = internal::import(
+    let (imported, findings) = stormglass_import::import_with_hints(
         &Importer::new(&options),
-        &internal::Hints {
+        &stormglass_import::Hints {
             metrics: named,
             ..Default::default()
         },

@@ -3,7 +3,7 @@
 
 use super::recording::{Recording, steady};
 use super::{data, has, is_near, lacks, means, page, with_account, workloads};
-use stormglass_import::internal::Redaction;
+use stormglass_import::Redaction;
 
 /// A target of a workload, with its rate, its own milliseconds and the share that fails.
 type Route = (&'static str, f64, f64, f64);

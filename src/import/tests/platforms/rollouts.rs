@@ -2,7 +2,7 @@
 
 use super::object;
 use crate::common::imported;
-use model::internal::{DisruptionBudget, ReconcilerSettings, reconciler_settings, stays_on_node};
+use model::{DisruptionBudget, ReconcilerSettings, reconciler_settings, stays_on_node};
 use model::{Model, Portion, Strategy};
 
 /// The model of a workload with these keys in its own specification and in that of its pods, beside other objects.

@@ -2,7 +2,7 @@
 
 use super::super::tree::Tree;
 use super::{Call, Endpoint, EndpointId, Requests, Target, queue_of};
-use recordings::internal::spans::{CLOCK_ERROR_NS, Name, Names, Role, Span, SpanKind, store_in};
+use recordings::spans::{CLOCK_ERROR_NS, Name, Names, Role, Span, SpanKind, store_in};
 
 /// So many calls are searched for the one that belongs to a span.
 const NEAR: usize = 64;

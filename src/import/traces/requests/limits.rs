@@ -3,9 +3,9 @@
 
 use super::{Call, Request, Requests, Target};
 use crate::system::CallLimit;
-use recordings::internal::occupancy::{AtLevel, MAX_HANDOVER_NS, Occupancy, Stay};
-use recordings::internal::quantiles::median;
-use recordings::internal::spans::{CLOCK_ERROR_NS, Name, Place, is_whole_tick};
+use recordings::occupancy::{AtLevel, MAX_HANDOVER_NS, Occupancy, Stay};
+use recordings::quantiles::median;
+use recordings::spans::{CLOCK_ERROR_NS, Name, Place, is_whole_tick};
 use std::collections::BTreeMap;
 
 /// With fewer requests that show a limit, it may be chance.

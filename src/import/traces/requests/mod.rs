@@ -9,10 +9,8 @@ use super::redelivery::Deliveries;
 use super::tree::Tree;
 use crate::system::CallLimit;
 use crate::system::data::EndpointKind;
-use recordings::internal::effects;
-use recordings::internal::spans::{
-    CLOCK_ERROR_NS, Name, Names, Place, Role, Span, SpanKind, Spans,
-};
+use recordings::effects;
+use recordings::spans::{CLOCK_ERROR_NS, Name, Names, Place, Role, Span, SpanKind, Spans};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// An operation of a service, by its number in [`Requests::endpoints`].

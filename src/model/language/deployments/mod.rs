@@ -3,7 +3,6 @@
 mod rollback;
 mod strategy;
 
-use crate::internal::{DeploymentOptions, StrategyOptions};
 use crate::language::changes::{Changes, Version};
 use crate::language::names::Names;
 use crate::language::quantity::{PositiveNumber, Ratio};
@@ -11,6 +10,7 @@ use crate::language::reader::Reader;
 use crate::language::shape::record;
 use crate::syntax::problem::Span;
 use crate::types::{Deployment, Service, ServiceId, Strategy};
+use crate::{DeploymentOptions, StrategyOptions};
 use clock::{Duration, Instant};
 pub(crate) use rollback::{RollbackShape, resolve_config_rollback};
 use rollback::{no_rollback, resolve_rollback};

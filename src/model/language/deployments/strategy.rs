@@ -1,6 +1,6 @@
 //! `strategy`: in which order the instances of a service are replaced.
 
-use crate::internal::StrategyOptions;
+use crate::StrategyOptions;
 use crate::language::defs::Defs;
 use crate::language::names::Names;
 use crate::language::quantity::{Count, PositiveDuration, PositiveRatio};

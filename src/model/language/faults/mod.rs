@@ -4,12 +4,12 @@ mod kind;
 mod place;
 mod retransmit;
 
-use crate::internal::{Disruption, FailoverAgent};
 use crate::language::config::BadPush;
 use crate::language::names::Names;
 use crate::language::reader::{List, OptionalKey, Reader, Spanned};
 use crate::syntax::problem::Span;
 use crate::types::{CrashMode, Each, Fault, FaultKind, Machines, Occurrence, Part, Place};
+use crate::{Disruption, FailoverAgent};
 use clock::{Duration, Instant};
 pub(crate) use kind::FaultShape;
 

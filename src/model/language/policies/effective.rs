@@ -1,7 +1,7 @@
 //! A policy with the values that its presets and defaults give it, in the words of a model.
 
 use super::Layer;
-use crate::internal::Role;
+use crate::Role;
 use crate::language::defs::Defs;
 use crate::language::reader::Value;
 use crate::syntax::set::{expanded, value_at};

@@ -1,10 +1,10 @@
 //! The `preset` of a `balancer`: callers that are an Envoy, or a client of gRPC or Dubbo.
 
 use super::balancer::{BalancerKey, BalancerShape};
-use crate::internal::{BalancerPreset, ConnectsTo, GrpcChannel, Keepalive};
 use crate::language::quantity::PositiveDuration;
 use crate::language::reader::{OptionalKey, Reader};
 use crate::language::shape::{record, words};
+use crate::{BalancerPreset, ConnectsTo, GrpcChannel, Keepalive};
 use clock::Duration;
 
 /// Envoy's `update_merge_window`.

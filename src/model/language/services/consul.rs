@@ -2,12 +2,12 @@
 
 use super::lifecycle::probed_endpoint;
 use super::replication::ReplicationShape;
-use crate::internal::{ConsulCheck, Datacenter, DiscoveryPreset, SessionLock};
 use crate::language::names::Names;
 use crate::language::quantity::{Count, PositiveDuration};
 use crate::language::reader::{OptionalKey, Reader, Spanned};
 use crate::language::shape::{choice, record};
 use crate::types::{HealthCheck, ServiceId};
+use crate::{ConsulCheck, Datacenter, DiscoveryPreset, SessionLock};
 use clock::Duration;
 
 /// Consul has no default interval; this is that of its examples.

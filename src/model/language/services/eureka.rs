@@ -1,12 +1,12 @@
 //! `discovery: {preset: eureka}`: the server, client and balancer of Spring Cloud 2025.0, with its names and defaults.
 
 use super::discovery::{RegistrySettings, resolve_registry};
-use crate::internal::{DiscoveryPreset, Eureka};
 use crate::language::names::Names;
 use crate::language::quantity::{PositiveDuration, Ratio};
 use crate::language::reader::Reader;
 use crate::language::shape::{choice, record};
 use crate::types::Lease;
+use crate::{DiscoveryPreset, Eureka};
 use clock::Duration;
 
 choice! {

@@ -22,7 +22,7 @@ mod rollout;
 mod standby;
 mod worker_growth;
 
-use crate::internal::EndpointKind;
+use crate::EndpointKind;
 use crate::language::machines::RequestsShape;
 use crate::language::names::Names;
 use crate::language::quantity::{

@@ -1,12 +1,12 @@
 //! `rollout`, `disruption_budget` and `reschedule_after`: how the instances of a service are replaced.
 
 use super::ServiceShape;
-use crate::internal::{DisruptionBudget, ReconcilerSettings};
 use crate::language::deployments::{StrategyShape, resolve_strategy};
 use crate::language::quantity::PositiveDuration;
 use crate::language::reader::{OptionalKey, Reader};
 use crate::language::shape::record;
 use crate::types::{Portion, Reschedule};
+use crate::{DisruptionBudget, ReconcilerSettings};
 use clock::Duration;
 
 record! {

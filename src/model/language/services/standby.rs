@@ -3,7 +3,7 @@
 use super::consul::session_lock;
 use super::lifecycle::probed_endpoint;
 use super::replication::{FailoverPreset, Protocol, ReplicationKey, ReplicationShape};
-use crate::internal::FailoverAgent;
+use crate::FailoverAgent;
 use crate::language::names::Names;
 use crate::language::reader::{OptionalKey, Reader, Spanned};
 use crate::types::{

@@ -1,6 +1,6 @@
 //! The values that presets imply, as a model would write them.
 
-use crate::internal::{FailoverAgent, failover_agent, layers_in, queue_settings};
+use crate::{FailoverAgent, failover_agent, layers_in, queue_settings};
 use crate::{MessageQueue, Model, Sharing, Sources};
 use clock::Duration;
 use serde_json::{Value, json};

@@ -4,7 +4,7 @@ mod implied;
 
 pub use implied::effective_value;
 
-use crate::internal::{CANCELS, ModelPath, Role, definitions};
+use crate::{CANCELS, ModelPath, Role, definitions};
 use serde_json::{Value, json};
 use std::sync::LazyLock;
 

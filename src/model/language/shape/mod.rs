@@ -8,7 +8,7 @@
 mod keys;
 mod schema;
 
-use crate::internal::Role;
+use crate::Role;
 use crate::language::defs::Defs;
 pub(crate) use keys::{
     check_keys, chosen, named, or_default, required, settings, unknown, without_removed,
@@ -177,7 +177,7 @@ macro_rules! record {
                     doc: concat!($($fdoc),*),
                     required: $crate::language::shape::record!(@required $kind),
                     default: $crate::language::shape::record!(@some $($default)?),
-                    role: $crate::language::shape::record!(@some $($crate::internal::Role::$role)?),
+                    role: $crate::language::shape::record!(@some $($crate::Role::$role)?),
                     limit: $crate::language::shape::limit!($($($limit)*)?),
                     schema: <$ty as $crate::language::reader::Value>::schema,
                 } ),*],

@@ -1,7 +1,7 @@
 //! Describes declarations to editors.
 
 use super::{Choice, Limit, Record};
-use crate::internal::Role;
+use crate::Role;
 use crate::language::defs::Defs;
 use serde_json::{Map, Value as Json, json};
 

@@ -13,10 +13,10 @@
 //! ```
 
 use super::{Conflict, Rule, path, set, strategies};
-use crate::internal::{Action, has_action};
 use crate::lint::pools::holds;
 use crate::types::actions::{version, versions};
 use crate::types::{Distribution, Model, ServiceId, Strategy, Threading};
+use crate::{Action, has_action};
 use std::collections::BTreeMap;
 
 pub(super) const RULE: Rule = Rule {

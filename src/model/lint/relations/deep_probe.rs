@@ -13,11 +13,11 @@
 //! ```
 
 use super::{Conflict, Rule, path, set};
-use crate::internal::{CallKind, balancer_options, discovery_preset};
 use crate::lint::graph::{CallSite, Graph};
 use crate::lint::outages::Outages;
 use crate::lint::timeouts::timeout_ns;
 use crate::types::{Discovery, Model, ServiceId, Target};
+use crate::{CallKind, balancer_options, discovery_preset};
 use clock::Duration;
 
 pub(super) const LIVENESS: Rule = Rule {

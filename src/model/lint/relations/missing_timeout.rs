@@ -11,7 +11,6 @@
 //! ```
 
 use super::{Conflict, Rule, round_up};
-use crate::internal::{CallKind, Caller, far_above};
 use crate::lint::answer::Answers;
 use crate::lint::flow::Flow;
 use crate::lint::format::format_ns;
@@ -21,6 +20,7 @@ use crate::lint::outages::Outages;
 use crate::lint::tails::Tail;
 use crate::lint::timeouts::{gets_deadline, patience_ns, timeout_ns};
 use crate::types::{Abandoned, Service, ServiceId, Source, Threading};
+use crate::{CallKind, Caller, far_above};
 use clock::Duration;
 use policy::config::LayerConfig;
 use std::cell::LazyCell;

@@ -17,9 +17,9 @@ use super::flow::Flow;
 use super::graph::Graph;
 use super::outages::Outages;
 use super::rules::Rule;
-use crate::internal::{balancer_options, disruptions_of, reconciler_settings};
 use crate::syntax::set::Set;
 use crate::types::{Discovery, Model, ServiceId, Strategy};
+use crate::{balancer_options, disruptions_of, reconciler_settings};
 use clock::Duration;
 
 /// Settings that do not fit each other.

@@ -15,11 +15,11 @@
 
 use super::short_pre_stop::discovery_delay;
 use super::{Conflict, Rule, path, resolves_on_failure, round_up, set};
-use crate::internal::{balancer_options, far_above, mean_time_ns, sources};
 use crate::lint::graph::Graph;
 use crate::lint::timeouts::timeout_ns;
 use crate::syntax::set::Set;
 use crate::types::{Model, ServiceId};
+use crate::{balancer_options, far_above, mean_time_ns, sources};
 use clock::Duration;
 
 pub(super) const READ_ONLY: Rule = Rule {

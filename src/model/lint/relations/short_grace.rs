@@ -11,11 +11,11 @@
 
 use super::short_pre_stop::discovery_delay;
 use super::{Conflict, Rule, is_stopped, path, resolves_on_failure, round_up, set};
-use crate::internal::reconciler_settings;
 use crate::lint::format::format_ns;
 use crate::lint::graph::Graph;
 use crate::lint::tails::Tail;
 use crate::lint::timeouts::patience_ns;
+use crate::reconciler_settings;
 use crate::types::{Discovery, Shutdown};
 use clock::Duration;
 use std::cell::LazyCell;

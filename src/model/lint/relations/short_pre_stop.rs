@@ -12,11 +12,9 @@
 //! ```
 
 use super::{Conflict, Rule, is_stopped, path, round_up, set, strategies};
-use crate::internal::{
-    BalancerPreset, balancer_cache, balancer_options, call_sites, discovery_preset,
-};
 use crate::lint::tails::Tail;
 use crate::types::{Discovery, Distribution, Model, ServiceId, Strategy};
+use crate::{BalancerPreset, balancer_cache, balancer_options, call_sites, discovery_preset};
 use clock::Duration;
 
 pub(super) const RULE: Rule = Rule {

@@ -1,6 +1,6 @@
 //! Paths into a tree: the place of a value, and its replacement.
 
-use crate::internal::CANCELS;
+use crate::CANCELS;
 use crate::syntax::assumption::passed;
 use crate::syntax::problem::{Problem, Span};
 use crate::syntax::suggest::did_you_mean;

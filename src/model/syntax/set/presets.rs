@@ -2,7 +2,7 @@
 
 use super::path::{put, value_at};
 use super::reshape::LAYERS;
-use crate::internal::CANCELS;
+use crate::CANCELS;
 use crate::syntax::assumption::passed;
 use crate::syntax::problem::Span;
 use crate::syntax::tree::{Node, NodeKind};

@@ -4,7 +4,7 @@
 //! then any other layer, and `timeout` last.
 
 use super::path::{holds_names, keys, put, unknown, value_at};
-use crate::internal::CANCELS;
+use crate::CANCELS;
 use crate::syntax::problem::{Problem, Span};
 use crate::syntax::suggest::is_misspelled;
 use crate::syntax::tree::{Key, Node, NodeKind};

@@ -4,7 +4,7 @@ use super::{around_steps, model};
 use clock::Duration;
 use std::path::Path;
 use stormglass_model::Target;
-use stormglass_model::internal::{Action, actions};
+use stormglass_model::{Action, actions};
 
 /// What reads or writes a side table.
 const SIDE_TABLES: [&str; 5] = [
@@ -52,10 +52,7 @@ fn readers(root: &Path, path: &str) -> Vec<String> {
 fn only_the_tree_of_steps_reads_the_side_tables() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     let found = Vec::from_iter(CRATES.iter().flat_map(|name| readers(&root, name)));
-    assert!(
-        found.is_empty(),
-        "use `model::internal::actions`: {found:#?}"
-    );
+    assert!(found.is_empty(), "use `model::actions`: {found:#?}");
     assert!(!readers(&root, "model/language/steps/resolve.rs").is_empty());
 }
 

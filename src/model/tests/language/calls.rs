@@ -1,9 +1,7 @@
 //! The list of call sites, and the mean times of endpoints.
 
 use super::*;
-use stormglass_model::internal::{
-    CallKind, Caller, call_sites, calls_behind, mean_time_ns, written_calls,
-};
+use stormglass_model::{CallKind, Caller, call_sites, calls_behind, mean_time_ns, written_calls};
 
 const SHOP: &str = "
 policies: {step: [timeout: 1s], spare: [fallback: {call: db.spare}]}

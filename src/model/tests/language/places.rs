@@ -282,7 +282,7 @@ fn retransmit_is_a_switch_or_a_positive_duration() {
         ("true", Some(924_600)),
         ("30s", Some(30_000)),
     ] {
-        let timeout = stormglass_model::internal::tcp_timeout(&model(&text(value)), 1);
+        let timeout = stormglass_model::tcp_timeout(&model(&text(value)), 1);
         assert_eq!(timeout, millis.map(clock::Duration::from_millis));
     }
     for value in ["yes", "0s", "30", "[]"] {

@@ -420,7 +420,7 @@ workloads: {w: {target: s.e, batch: {size: 1}}}";
             .ok()
             .map(|loaded| loaded.model)
     };
-    let once = stormglass_model::internal::without_faults(&crate::model(text));
+    let once = stormglass_model::without_faults(&crate::model(text));
     assert_eq!(once.len(), 2);
     assert_eq!(
         with(&[&once[..], &once].concat()).unwrap(),

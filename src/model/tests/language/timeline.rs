@@ -3,7 +3,7 @@
 use super::SHELF;
 use clock::Instant;
 use proptest::prelude::*;
-use stormglass_model::internal::{Event, EventId, has_faults, timeline, without_faults};
+use stormglass_model::{Event, EventId, has_faults, timeline, without_faults};
 use stormglass_model::{Loaded, Model, Set, Source, read};
 
 const SYSTEM: &str = "

@@ -7,8 +7,8 @@ use crate::style::Tone;
 use crate::units::{listed, only_if, quoted};
 use crate::words::ranking::{Conditions, choice, reasons};
 use itertools::{Itertools, chain};
-use study::internal::{Figure, ScenarioTable, TableRow};
 use study::objectives::Verdict;
+use study::{Figure, ScenarioTable, TableRow};
 
 /// The most settings, scenarios or changes that a sentence names.
 pub(super) const MAX_NAMED: usize = 3;

@@ -6,7 +6,7 @@ use crate::media::chart::plot::Color;
 use crate::sections::criteria::shade;
 use crate::units::{joined, only_if};
 use paint::color::WHITE;
-use study::internal::ScenarioTable;
+use study::ScenarioTable;
 use study::objectives::Verdict;
 
 /// The share of its verdict's colour that any cell has, and what the largest shortfall adds. Its text stays readable.

@@ -20,8 +20,8 @@ use crate::words::shorten::broken;
 use cells::TableCell;
 pub(super) use cells::unit;
 use itertools::{Itertools, chain};
-use study::internal::{DecisionContext, Figure, MetricKey, ScenarioTable};
 use study::objectives::Verdict;
+use study::{DecisionContext, Figure, MetricKey, ScenarioTable};
 
 /// The name of the metric is broken into lines of this width, so that it is never cut.
 const MAX_METRIC_WIDTH: usize = 14;

@@ -55,7 +55,7 @@ pub fn missing_character(files: &[File]) -> Option<char> {
     let mut texts = svgs
         .filter(|file| !file.bytes.is_ascii())
         .map(|file| String::from_utf8_lossy(&file.bytes));
-    texts.find_map(|text| paint::internal::missing_character(&text))
+    texts.find_map(|text| paint::missing_character(&text))
 }
 
 /// The name of a chart and of its metric, in letters that a file name may have.

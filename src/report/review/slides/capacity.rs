@@ -10,8 +10,8 @@ use crate::style::Tone;
 use crate::units::{objective_name, only_if, plural, target};
 use crate::words::capital;
 use itertools::{Itertools, chain};
+use study::MetricKey;
 use study::Unit;
-use study::internal::MetricKey;
 use study::objectives::{Objective, Verdict};
 use study::review::{Case, Headroom, Review};
 

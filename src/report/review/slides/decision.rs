@@ -7,7 +7,7 @@ use crate::style::Tone;
 use crate::units::{only_if, plural};
 use crate::words::capital;
 use itertools::{Itertools, chain};
-use study::internal::is_optional;
+use study::is_optional;
 use study::review::Review;
 
 /// The most months that the decision has room for.
@@ -120,10 +120,7 @@ pub(super) fn changes(record: &Review) -> Option<Slide> {
     );
     let about = format!(
         "each change was tried alone on today's system {}",
-        only_if(
-            study::internal::studied_at(record).is_some(),
-            words::studied(record)
-        )
+        only_if(study::studied_at(record).is_some(), words::studied(record))
     );
     let note = "These changes are not part of the plan, of its cost or of its patch.".to_owned();
     Some(Slide::new("changes", title, about, Content::table(columns, rows)).with_notes([note]))

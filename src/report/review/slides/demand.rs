@@ -11,8 +11,8 @@ use crate::style::Tone;
 use crate::units::only_if;
 use crate::words::capital;
 use itertools::chain;
-use study::internal::timeline_of;
 use study::review::Review;
+use study::timeline_of;
 
 const METHOD: &str = "Capacity is the highest steady load that meets all SLOs. It was found by simulating each system at \
     several loads. After a loss, and with the plan, it is accurate to about 5 %. Demand is the daily peak of each month.";

@@ -12,8 +12,8 @@ use crate::units::{
 use crate::words::capital;
 
 use itertools::{Itertools, chain};
-use study::internal::{studied_at, timeline_of};
 use study::review::{Case, Concern, Level, LoadRow, Review, ReviewOutcome};
+use study::{studied_at, timeline_of};
 
 /// A load at which a system was tested.
 pub(crate) struct SloRow<'a> {

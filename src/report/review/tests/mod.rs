@@ -133,7 +133,7 @@ fn check_sums(record: &Review) {
     let patched = record
         .recommendations
         .iter()
-        .filter(|fix| !study::internal::is_optional(fix));
+        .filter(|fix| !study::is_optional(fix));
     let together = record
         .together
         .as_ref()
@@ -195,7 +195,7 @@ fn check_media(record: &Review, headroom: &Headroom) {
         words::resource(named.unwrap())
     );
     assert!(media["system"].contains(&words::whole_percent(first.used.busy)));
-    let left = study::internal::timeline_of(record).unwrap().fills[0].left_today;
+    let left = study::timeline_of(record).unwrap().fills[0].left_today;
     for place in ["html", "headroom"] {
         let busy = words::whole_percent(first.used.busy / left);
         assert!(media[place].contains(&busy), "{place}");

@@ -8,8 +8,8 @@ use crate::media::chart::plot::{Curve, CurveKind, FAILING, Measure, Plot, highes
 use crate::units::only_if;
 use itertools::Itertools;
 use std::collections::BTreeMap;
-use study::internal::{Column, SATURATED, Scope, column, utilized_resource};
 use study::record::{RunRecord, Series, ServiceSeries};
+use study::{Column, SATURATED, Scope, column, utilized_resource};
 
 /// A service is full if at least this share of its workers is busy over a whole window.
 const FULL: f64 = 0.8;

@@ -7,7 +7,7 @@ use crate::media::chart::picture::{Body, Group, Picture, Strips};
 use crate::media::chart::plot::{Axis, Band, FAILING, Plot, Shade, highest, measure};
 use crate::units::seconds;
 use itertools::Itertools;
-use study::internal::falls_short;
+use study::falls_short;
 use study::record::{RunRecord, Series};
 
 /// A service or workload that failed.

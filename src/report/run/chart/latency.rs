@@ -10,8 +10,8 @@ use crate::media::chart::plot::{
     measure, values,
 };
 use crate::run::availability::by_window;
-use study::internal::{Figure, MetricKey, Statistic};
 use study::record::{RunRecord, WorkloadSeries};
+use study::{Figure, MetricKey, Statistic};
 
 /// With more workloads than this, medians are left out: they would cover the tails.
 const MAX_MEDIANS: usize = 3;

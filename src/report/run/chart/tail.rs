@@ -9,8 +9,8 @@ use crate::media::chart::plot::{
     Axis, Color, Curve, CurveKind, Plot, Rule, ValueFormat, places, values,
 };
 use crate::units::three_digits;
-use study::internal::{Figure, MetricKey, Statistic};
 use study::record::{ObjectiveRecord, RunRecord};
+use study::{Figure, MetricKey, Statistic};
 
 /// Smaller shares are not drawn.
 const MIN_SHARE: f64 = 1e-5;

@@ -7,8 +7,8 @@ use crate::media::data::csv_writer::CsvWriter;
 use itertools::chain;
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
-use study::internal::{Column, Scope, column, components};
 use study::record::{RunRecord, Series};
+use study::{Column, Scope, column, components};
 
 /// Kinds of failure that always have a column, so that the files of two runs can be joined; others are added
 /// when they occur.

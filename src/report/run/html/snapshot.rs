@@ -11,7 +11,7 @@ use crate::run::text::verdict::is_without_data;
 use crate::units::milliseconds;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use study::internal::MetricKey;
+use study::MetricKey;
 use study::record::{ObjectiveRecord, RunRecord, WorkloadSeries};
 
 /// What a later view needs of a run to show it as the setting before. The default has nothing.

@@ -6,8 +6,8 @@ use crate::units::{count, milliseconds, only_if, percent, three_digits};
 use itertools::{Itertools, chain};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
-use study::internal::utilized_resource;
 use study::record::{Entry, RunRecord};
+use study::utilized_resource;
 
 type Entries = BTreeMap<String, Entry>;
 

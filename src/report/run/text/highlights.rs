@@ -4,7 +4,7 @@ use crate::explain::rows::per_run;
 use crate::units::{count, milliseconds, only_if, percent, plural, seconds};
 use itertools::{Itertools, chain};
 use std::collections::BTreeMap;
-use study::internal::of_maximum;
+use study::of_maximum;
 use study::record::{Entry, Feature, RunRecord};
 
 /// A smaller backlog is part of normal operation.

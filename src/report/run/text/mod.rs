@@ -20,8 +20,8 @@ use crate::words::doubts::by_kind;
 use crate::words::{by_key, capital};
 use itertools::Itertools;
 use study::explain::Explanation;
-use study::internal::{Diagnosis, explain_and_diagnose, kept_flags};
 use study::record::{Entry, RunRecord, Violation, Withheld};
+use study::{Diagnosis, explain_and_diagnose, kept_flags};
 
 /// Whether a delay in a queue is that of a lost message.
 fn is_delay_of_lost(queue: &Entry, delay: Option<f64>) -> bool {

@@ -8,9 +8,9 @@ use crate::words::doubts::is_incomplete;
 use crate::words::slo::{LOST_MESSAGES, harm, label, measured, target};
 use itertools::Itertools;
 use study::Unit;
-use study::internal::{Figure, Kind, MetricKey};
 use study::objectives::Verdict;
 use study::record::{Budget, Harm, ObjectiveRecord, RunRecord};
+use study::{Figure, Kind, MetricKey};
 
 /// A sign and its colour.
 pub(crate) type Mark = (&'static str, Tone);

@@ -10,8 +10,8 @@ use crate::units::{
 use itertools::Itertools;
 use std::cmp::Reverse;
 use study::Unit;
-use study::internal::{Kind, MetricKey, Recovered};
 use study::record::{Entry, RunRecord};
+use study::{Kind, MetricKey, Recovered};
 
 /// Those that miss an SLO first, then by their failures and their requests.
 pub(super) fn worst_first(record: &RunRecord) -> Vec<(&String, &Entry)> {

@@ -10,7 +10,7 @@ use crate::units::{joined, only_if};
 use crate::words::shorten::shorten;
 use itertools::Itertools;
 use std::collections::BTreeMap;
-use study::internal::SweepDesign;
+use study::SweepDesign;
 use study::objectives::{Objective, Verdict};
 use study::record::Estimate;
 use study::sweep::{Outline, SweepRecord, ValueType};

@@ -8,8 +8,8 @@ use crate::media::chart::picture::{Body, Picture};
 use crate::media::chart::plot::{Color, Curve, CurveKind, Pattern, Plot, Rule};
 use crate::units::joined;
 use itertools::Itertools;
+use study::SweepDesign;
 use study::Unit;
-use study::internal::SweepDesign;
 
 /// The largest number of lines in a panel.
 const MAX_LINES: usize = 8;

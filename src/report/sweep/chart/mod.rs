@@ -22,8 +22,8 @@ use crate::units::{
 use crate::words::slo::missing;
 use design::Design;
 use rayon::prelude::*;
+use study::SweepDesign;
 use study::Unit;
-use study::internal::SweepDesign;
 use study::objectives::Verdict;
 use study::sweep::{Outline, SweepRecord, ValueType};
 

@@ -4,7 +4,7 @@
 
 use super::signal::Signal;
 use crate::diagnosis::content::diagnosis::Side;
-use model::internal::{LIMIT, STEP, definitions, forms};
+use model::{LIMIT, STEP, definitions, forms};
 use serde::Deserialize;
 use serde_json::Value;
 use std::collections::BTreeMap;

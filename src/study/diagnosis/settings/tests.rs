@@ -1,7 +1,7 @@
 //! The declared limits against the schema of the language.
 
 use super::declared::{USES, declarations};
-use model::internal::forms;
+use model::forms;
 use serde_json::Value;
 use std::collections::BTreeSet;
 

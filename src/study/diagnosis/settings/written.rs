@@ -5,9 +5,7 @@ use super::events::written_events;
 use crate::record::limits::{Limit, Limits, Origin, file_name, short_location};
 use crate::record::{RunRecord, edge};
 use itertools::{Itertools, chain};
-use model::internal::{
-    Key, call_sites, effective_value, forms, keys_within, pool_conflicts, sources,
-};
+use model::{Key, call_sites, effective_value, forms, keys_within, pool_conflicts, sources};
 use model::{Model, Sources, parse_quantity};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};

@@ -16,7 +16,7 @@ use super::schedule::Schedule;
 use super::windows::{QUANTILES, Windows, WorkloadWindow};
 use clock::{Duration, Instant};
 use model::Model;
-use model::internal::{EventId, timeline};
+use model::{EventId, timeline};
 use policy::Outcome;
 use spread::Spread;
 use std::borrow::Cow;

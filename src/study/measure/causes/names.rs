@@ -5,11 +5,11 @@ use crate::measure::figures::deployment::changes;
 use crate::record::edge;
 use crate::record::mechanism::Mechanism;
 use crate::record::{Cause, CauseKind, DueKind, DueTo};
-use cluster::internal::Detail;
+use cluster::Detail;
 use cluster::{EdgeId, Link, RootCause};
+use model::EventId;
 use model::Target;
-use model::internal::EventId;
-use model::internal::{Action, actions_in_any_version};
+use model::{Action, actions_in_any_version};
 use model::{FaultKind, Model};
 
 impl ModelParts<'_> {

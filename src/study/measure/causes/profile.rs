@@ -8,8 +8,8 @@ use crate::measure::schedule::Schedule;
 use crate::record::ObjectiveRecord;
 use crate::record::profile::{Fate, Population, Profile, ProfileRow};
 use clock::{Duration, Instant};
-use cluster::internal::{Subject, detailed_links, sum_profile};
 use cluster::{ChainId, World};
+use cluster::{Subject, detailed_links, sum_profile};
 use model::{Model, QuantileLimits};
 use stats::Histogram;
 use std::cmp::Reverse;
@@ -181,7 +181,7 @@ fn counted(latencies: &Histogram, limits: &[Duration]) -> Vec<(u64, u128)> {
         let limit = limit.as_nanos();
         (
             latencies.count_above(limit),
-            stats::internal::sum_above(latencies, limit),
+            stats::sum_above(latencies, limit),
         )
     });
     std::iter::once((latencies.count(), latencies.sum()))

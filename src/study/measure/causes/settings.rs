@@ -5,7 +5,7 @@ use super::profile::needs_profile;
 use crate::measure::combine::Combined;
 use crate::record::{CallSettings, Feature, QueueSettings, ServiceSettings, Settings};
 use itertools::Itertools;
-use model::internal::{CallSite, Caller, call_sites, timeline};
+use model::{CallSite, Caller, call_sites, timeline};
 use model::{Discovery, Model, Scheduling, Sharing};
 use policy::Outcome;
 use policy::config::{BalancerConfig, LayerConfig, Role};
@@ -131,8 +131,8 @@ fn service(model: &Model, s: usize) -> ServiceSettings {
     let has_partitions = exclusive.any(|queue| queue.consumers.iter().any(|c| c.service == s));
     // The share of the expected renewals that is left after one crash.
     let left = |registry| {
-        let phantoms = model::internal::eureka(model, s)
-            .map_or(0, |_| model::internal::phantom_clients(model, registry));
+        let phantoms =
+            model::eureka(model, s).map_or(0, |_| model::phantom_clients(model, registry));
         1.0 - f64::from(1 + phantoms) / f64::from(it.instances.max(1) + phantoms)
     };
     let preserves = matches!(&it.discovery, Discovery::Lease(lease) if lease.self_preservation > left(lease.registry));

@@ -7,7 +7,7 @@ use crate::measure::metrics::Unit::{Count, Ratio};
 use crate::measure::observed::per;
 use crate::record::{Exhausted, Value};
 use clock::Instant;
-use cluster::internal::quota_meters;
+use cluster::quota_meters;
 use cluster::{Counters, PartitionLoad, ServiceCounters};
 use model::{Model, Sharing};
 use stats::Gauge;

@@ -5,8 +5,8 @@ use crate::measure::metrics::Better::{Less, More};
 use crate::measure::metrics::Unit::Count;
 use clock::Instant;
 use cluster::Counters;
-use cluster::internal::{CensusExtremes, census};
-use model::internal::{Disruption, disruptions_of, is_reconciled};
+use cluster::{CensusExtremes, census};
+use model::{Disruption, disruptions_of, is_reconciled};
 use std::collections::BTreeMap;
 
 /// The instances of a service in one replication.
@@ -41,7 +41,7 @@ pub(crate) struct CensusWindows {
 }
 
 impl CensusWindows {
-    pub(crate) fn close(&mut self, end: Instant, own: &cluster::internal::Census) {
+    pub(crate) fn close(&mut self, end: Instant, own: &cluster::Census) {
         self.rows.resize(1 + own.ready.len(), Vec::new());
         self.sums.resize(1 + own.ready.len(), 0);
         for (at, gauge) in std::iter::once(&own.pods).chain(&own.ready).enumerate() {

@@ -10,8 +10,8 @@ use crate::measure::metrics::Unit::Milliseconds;
 use crate::record::Value;
 use clock::{Duration, Instant};
 use cluster::GroupFact;
-use model::internal::{failover_agent, standby_lag};
 use model::{LatencyQuantile, Replication, ReplicationProtocol, Service, ServiceId};
+use model::{failover_agent, standby_lag};
 use stats::Histogram;
 
 /// Counts the events in one group of replicas.

@@ -16,7 +16,7 @@ use crate::measure::observed::per;
 use clock::{Duration, Instant};
 use cluster::MessageFact;
 use model::Model;
-use model::internal::{Acks, queue_settings};
+use model::{Acks, queue_settings};
 use stats::{Backlog, Gauge, Histogram};
 
 /// Counts the events of one queue.
@@ -33,7 +33,7 @@ pub(crate) struct QueueRecorder {
     /// The ages at which messages were lost before they were handled.
     never_handled: Histogram,
     in_queue: u64,
-    /// See [`cluster::internal::truncated_messages`].
+    /// See [`cluster::truncated_messages`].
     pub(crate) truncated: u64,
     /// Its [`delay_limits`].
     limits: model::QuantileLimits,

@@ -10,7 +10,7 @@ use crate::measure::observed::per;
 use crate::record::Resource;
 use clock::Instant;
 use cluster::ServiceCounters;
-use cluster::internal::{other_holders, quota_meters};
+use cluster::{other_holders, quota_meters};
 use model::{Memory, Model, Scheduling};
 use stats::Gauge;
 

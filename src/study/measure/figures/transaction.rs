@@ -11,7 +11,7 @@ use crate::measure::observed::per;
 use crate::record::Value;
 use clock::{Duration, Instant};
 use cluster::TransactionFact;
-use cluster::internal::{OverdueTransactions, UnfinishedTransaction};
+use cluster::{OverdueTransactions, UnfinishedTransaction};
 use stats::Histogram;
 
 /// Counts the events of the transactions of one step.

@@ -19,7 +19,7 @@ use crate::measure::key::{Figure, Kind, MetricKey};
 use crate::measure::metrics::Unit;
 use crate::measure::sample::Sample;
 use crate::record::{Budget, ObjectiveRecord};
-use model::internal::allowed_lost_writes;
+use model::allowed_lost_writes;
 use model::{Model, QuantileLimits};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

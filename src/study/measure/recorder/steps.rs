@@ -9,7 +9,7 @@ use crate::measure::windows::{QUANTILES, Windows, WorkloadWindow};
 use clock::{Duration, Instant};
 use cluster::{Counters, Latencies};
 use model::Model;
-use model::internal::timeline;
+use model::timeline;
 
 const SHORTEST: Duration = Duration::from_millis(50);
 /// Steps are as long as the windows of a run that has this many, and that lasts from the event until now.

@@ -11,7 +11,7 @@ use crate::measure::schedule::Schedule;
 use crate::measure::windows::{Windows, WorkloadWindow};
 use crate::record::unit::Better;
 use clock::Instant;
-use model::internal::timeline;
+use model::timeline;
 use model::{Model, Source};
 use policy::Outcome;
 use stats::{Summary, share_interval};

@@ -11,7 +11,7 @@ use clock::Duration;
 use model::Model;
 use policy::config::{LayerConfig, Span};
 use stats::Histogram;
-use stats::internal::Transient;
+use stats::Transient;
 use std::collections::BTreeMap;
 use std::mem::take;
 

@@ -264,7 +264,7 @@ fn of_queue(
     let mut consumers = queue.consumers.iter().map(|it| &model.services[it.service]);
     let is_narrow = at_once < queue.partitions.into() || consumers.any(|it| refused(it).is_some());
     // With `concurrency`, messages wait in their partitions while workers are idle.
-    let has_threads = model::internal::queue_settings(model, queue)
+    let has_threads = model::queue_settings(model, queue)
         .poll_loop
         .concurrency
         .is_some();

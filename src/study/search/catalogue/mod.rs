@@ -26,7 +26,7 @@ use crate::trials::scales;
 use clock::Duration;
 use entry::Element;
 use itertools::{Itertools, chain};
-use model::internal::reconciler_settings;
+use model::reconciler_settings;
 use model::{Discovery, Loaded, Model, Place, ServiceId, Source, Strategy, Workload};
 use places::{groups, inside, instances};
 use rates::stated;
@@ -144,7 +144,7 @@ fn failovers(Loaded { model, sources }: &Loaded) -> Vec<Entry> {
         let stated = stated(sources, Some(&service.name), Kind::Failover.name())?;
         let element = Element::of(FAULTS, json!({"crash": {"leader": service.name}}));
         let name = format!("{} failover", service.name);
-        let down_s = match model::internal::failover_agent(model, at) {
+        let down_s = match model::failover_agent(model, at) {
             Some(_) => scales::promotion(service).ceil(),
             None => (promotion.mean_ns() / 3e9).ceil().clamp(1.0, 10.0),
         };

@@ -5,8 +5,8 @@ use super::entry::{DEPLOYMENTS, Element, Entry, FAULTS, Kind, PUSHES, Way};
 use super::places::place_keys;
 use super::rates::{Rate, is_assumed};
 use clock::Duration;
-use model::internal::{Disruption, disruption, fault_events, fault_label, parse_duration};
 use model::{CrashMode, FaultKind, Loaded, Model, Occurrence, Sources};
+use model::{Disruption, disruption, fault_events, fault_label, parse_duration};
 use serde_json::Value;
 
 /// The model's own entries, each with whether it recurs, and so has a rate.

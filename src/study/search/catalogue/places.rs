@@ -2,7 +2,7 @@
 
 use super::entry::{Hit, Scope};
 use itertools::Itertools;
-use model::internal::call_sites;
+use model::call_sites;
 use model::{Model, Part, Place, ServiceId};
 use serde_json::{Map, Value};
 use std::collections::BTreeSet;

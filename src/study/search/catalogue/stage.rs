@@ -13,7 +13,7 @@ use crate::trials::scales::Scales;
 use crate::trials::times::Times;
 use clock::{Duration, Instant};
 use itertools::Itertools;
-use model::internal::without_faults;
+use model::without_faults;
 use model::{Dimension, Loaded, Model, RateProfile, RateSegment, Set, Source, parse_quantity};
 use serde_json::Value;
 use std::ops::Deref;

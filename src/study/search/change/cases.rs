@@ -6,7 +6,7 @@ use crate::search::catalogue::{
     dependencies, surging,
 };
 use crate::trials::times::Times;
-use model::internal::call_sites;
+use model::call_sites;
 use model::{Model, Part, Place, Scenario, ServiceId, Set};
 use std::collections::BTreeMap;
 

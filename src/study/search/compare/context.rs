@@ -6,7 +6,7 @@ use crate::measure::topology::topology;
 use crate::record::Topology;
 use crate::trials::changed::changed_paths;
 use itertools::{Itertools, chain};
-use model::internal::{Caller, Event, EventId, call_sites, offered};
+use model::{Caller, Event, EventId, call_sites, offered};
 use model::{Loaded, Model, Set, Source, Workload};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

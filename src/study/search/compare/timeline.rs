@@ -6,7 +6,7 @@ use crate::measure::windows::{P99, WorkloadWindow};
 use crate::record::FaultSpan;
 use crate::trials::quantity::significant;
 use crate::trials::variant::Variant;
-use model::internal::{EventId, fault_events, timeline};
+use model::{EventId, fault_events, timeline};
 use policy::Outcome;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

@@ -40,8 +40,6 @@ pub(crate) use leads::Leads;
 pub(crate) use price::Hardware;
 pub(crate) use search::{Budget, Outcome, Search};
 
-pub(crate) mod internal {
-    pub use super::decision::Decision;
-    pub use super::fixes::{diagnose_and_cure, with_border, with_given};
-    pub use super::reruns::{confirm_triggers, with_profile};
-}
+pub use decision::Decision;
+pub use fixes::{diagnose_and_cure, with_border, with_given};
+pub use reruns::{confirm_triggers, with_profile};

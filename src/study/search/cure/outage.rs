@@ -107,7 +107,7 @@ fn outage(loaded: &Loaded, run: &RunRecord) -> Option<Outage> {
 
 /// Ends each fault that lasts beyond a time, and is no surge.
 fn repairs(model: &Model, time: Duration) -> impl Iterator<Item = (String, Vec<Set>)> {
-    let faults = model::internal::fault_events(model).take(EVENTS);
+    let faults = model::fault_events(model).take(EVENTS);
     faults.filter_map(move |(fault, event)| {
         let Occurrence::Once { at, lasts } = fault.when else {
             return None;
@@ -214,14 +214,12 @@ fn actions(
         );
         let mut sets = Vec::from_iter(service.autoscale.is_none().then_some(room));
         sets.push(push(format!("services.{name}.autoscale.min"), count.into()));
-        all.extend(
-            (model::internal::is_stateful(model, id) != Some(true)).then(|| {
-                (
-                    format!("scale `{name}` by hand to {count} instances at {at}"),
-                    sets,
-                )
-            }),
-        );
+        all.extend((model::is_stateful(model, id) != Some(true)).then(|| {
+            (
+                format!("scale `{name}` by hand to {count} instances at {at}"),
+                sets,
+            )
+        }));
     }
     let restart_all = restart(&Vec::from_iter(own.iter().map(|it| &*it.name)));
     if own.len() > 1 && !stays_down {

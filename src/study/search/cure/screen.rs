@@ -20,7 +20,7 @@ use crate::trials::stress::{self, loss};
 use crate::trials::times::Times;
 use clock::Duration;
 use itertools::Itertools;
-use model::internal::{Action, Event, EventId, has_action, timeline};
+use model::{Action, Event, EventId, has_action, timeline};
 use model::{LatencyQuantile, Model, QuantileLimits, Set};
 
 /// The seconds that are kept before an event and after an incident, so that queues and breakers are as they would be.

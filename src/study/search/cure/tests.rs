@@ -15,7 +15,7 @@
 use super::{CurePlan, Leads, changes};
 use crate::advice::ModelFile;
 use crate::explain::{Explanation, explain};
-use crate::internal::{Diagnosis, confirm_triggers, diagnose_and_cure, explain_and_diagnose};
+use crate::{Diagnosis, confirm_triggers, diagnose_and_cure, explain_and_diagnose};
 use crate::{Options, Progress, run, to_json};
 use itertools::Itertools;
 use model::{Loaded, Set, Template};

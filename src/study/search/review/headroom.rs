@@ -15,7 +15,7 @@ use crate::trials::peak::{scaled_out, scaling};
 use crate::trials::quantity::significant;
 use itertools::Itertools;
 use model::Model;
-use model::internal::is_stateful;
+use model::is_stateful;
 
 /// The width of the interval of a capacity, as a share of it.
 const WITHIN: f64 = 0.08;

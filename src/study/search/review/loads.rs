@@ -14,7 +14,7 @@ use crate::trials::load::Load;
 use crate::trials::quantity::significant;
 use clock::Duration;
 use itertools::Itertools;
-use model::internal::is_stateful;
+use model::is_stateful;
 use model::{Model, Set};
 use std::cmp::Reverse;
 

@@ -9,7 +9,7 @@ use crate::measure::topology::falls_back;
 use crate::search::catalogue::{self, DEPLOYMENTS, catalogue, yaml};
 use crate::search::cure::{Id, Lever, Recipe, listed, moved};
 use itertools::Itertools;
-use model::internal::{
+use model::{
     Action, CallSite, Caller, EndpointKind, EventId, actions, endpoint_kind, timeline,
     written_calls,
 };

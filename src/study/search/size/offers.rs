@@ -92,9 +92,7 @@ impl Running<'_> {
             knob.high = knob.low;
             knob.low = match knob.kind {
                 // The work of brokers and registries is not all simulated.
-                Kind::Instances(id)
-                    if model::internal::infrastructure(self.model).any(|used| used == id) =>
-                {
+                Kind::Instances(id) if model::infrastructure(self.model).any(|used| used == id) => {
                     knob.high
                 }
                 Kind::Instances(id) => match &self.model.services[id].autoscale {

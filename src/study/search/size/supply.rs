@@ -4,8 +4,8 @@ use super::Survive;
 use crate::record::bottleneck::{Bottleneck, Limit, Resource};
 use clock::Duration;
 use itertools::Itertools;
-use model::internal::{is_stateful, reconciler_settings, stays_on_node};
 use model::{Model, Scheduling, ServiceId};
+use model::{is_stateful, reconciler_settings, stays_on_node};
 
 /// Instances that move to other nodes within this time are back when a loss is measured.
 pub(super) const QUICK_MOVE: Duration = Duration::from_secs(30);

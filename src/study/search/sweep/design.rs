@@ -3,8 +3,8 @@
 use super::{Outline, SweepRecord, is_condition};
 use crate::search::shell::kept_flags;
 use crate::trials::fairness::changes_conditions;
-use model::internal::{SCENARIO, StatedDesign, split_scenario, stated_design};
 use model::{Experiment, Sampling, Set, Template};
+use model::{SCENARIO, StatedDesign, split_scenario, stated_design};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 

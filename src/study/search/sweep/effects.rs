@@ -4,7 +4,7 @@ use super::{Outline, SweepRecord, ValueType};
 use crate::measure::key::{Figure, MetricKey};
 use crate::record::Estimate;
 use itertools::Itertools;
-use stats::internal::{Factor, Share, total_effects, variance_shares};
+use stats::{Factor, Share, total_effects, variance_shares};
 use std::collections::BTreeMap;
 
 /// The factors of a sweep, which were varied independently.

@@ -203,7 +203,7 @@ impl Outline {
             ("--seed", cell.seed),
             ("--replications", replications as u64),
         ];
-        let (scenario, sets) = model::internal::split_scenario(&self.sets(cell));
+        let (scenario, sets) = model::split_scenario(&self.sets(cell));
         let scenario = scenario.map(|name| format!(" {}", shell_line(["--scenario", &name])));
         bare_run_command(&self.model.file, &sets, &options) + &scenario.unwrap_or_default()
     }

@@ -8,7 +8,7 @@ use crate::trials::evaluate::each;
 use crate::trials::progress::Progress;
 use clock::Duration;
 use itertools::Itertools;
-use model::internal::model_of_cell;
+use model::model_of_cell;
 use model::{Experiment, Model, Replications, Report, Template};
 use std::sync::Arc;
 use std::sync::atomic::AtomicUsize;

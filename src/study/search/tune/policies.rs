@@ -12,8 +12,8 @@ use crate::search::catalogue::yaml;
 use crate::search::cure::{Amount, Setting, Software, policy_settings};
 use crate::trials::progress::Progress;
 use itertools::Itertools;
-use model::internal::effective_layers;
-use model::internal::{CallSite, EndpointKind, call_sites, endpoint_kind};
+use model::effective_layers;
+use model::{CallSite, EndpointKind, call_sites, endpoint_kind};
 use model::{Experiment, Loaded, Set, Template};
 
 const SLOW_CALL: &str = "circuit_breaker.slow_call";

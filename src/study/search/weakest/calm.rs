@@ -10,7 +10,7 @@ use crate::trials::baseline::Baseline;
 use crate::trials::conditions::Conditions;
 use crate::trials::effort::Effort;
 use crate::trials::quantity::significant;
-use model::internal::without_faults;
+use model::without_faults;
 use model::{Loaded, Set, Source};
 
 /// With less availability, there is nothing left for faults to break.

@@ -97,7 +97,7 @@ impl<'a> Examiner<'a> {
             .iter()
             .map(|it| it.startup_steps.is_none() && !it.has_leader() && !has_data);
         let mut only_serves = Vec::from_iter(own);
-        for service in model::internal::infrastructure(model) {
+        for service in model::infrastructure(model) {
             only_serves[service] = false;
         }
         let busiest = staged

@@ -2,7 +2,7 @@
 
 use super::systems::Broken;
 use rayon::prelude::*;
-use stormglass_study::internal::Diagnosis;
+use stormglass_study::Diagnosis;
 
 /// Whether the first root cause is at this service, or is held up by it.
 fn names(diagnosis: &Diagnosis, service: &str) -> bool {

@@ -5,7 +5,7 @@ use super::systems::Broken;
 use itertools::Itertools;
 use model::Set;
 use rayon::prelude::*;
-use stormglass_study::internal::Mechanism;
+use stormglass_study::Mechanism;
 
 /// The first root cause with its place, and the labels of the confirmed triggers.
 fn identity(case: &Case) -> Option<(Mechanism, String, Vec<String>)> {

@@ -2,7 +2,7 @@
 
 use super::Case;
 use itertools::Itertools;
-use model::internal::without_faults;
+use model::without_faults;
 use rand_xoshiro::Xoshiro256PlusPlus;
 use rand_xoshiro::rand_core::{Rng, SeedableRng};
 use std::fmt::Write;

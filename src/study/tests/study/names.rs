@@ -1,7 +1,7 @@
 //! Reads the sources: no search builds the name of a metric, or decides by one. They use `MetricKey`.
 
 use crate::rooms::sources;
-use stormglass_study::internal::Figure;
+use stormglass_study::Figure;
 
 /// Paths in a model file that begin so may end like a metric.
 const MODEL_PATHS: [&str; 4] = ["slo.", "workloads.", "autoscale.", ".arrivals"];

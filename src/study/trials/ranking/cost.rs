@@ -2,7 +2,7 @@
 
 use itertools::{Itertools, chain};
 use model::Model;
-use model::internal::price_of;
+use model::price_of;
 use stats::Summary;
 use std::collections::BTreeMap;
 

@@ -8,8 +8,8 @@ use crate::trials::conditions::{Conditions, LoadLevel};
 use crate::trials::quantity::{number, written};
 use crate::trials::times::Times;
 use itertools::{Itertools, chain};
-use model::internal::{Key, keys_within};
 use model::{Dimension, Loaded, Set, parse_quantity};
+use model::{Key, keys_within};
 
 /// A real processor drifts by so much within an hour.
 const SLOWER: f64 = 1.2;
@@ -114,7 +114,7 @@ fn resized(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use model::internal::definitions;
+    use model::definitions;
 
     /// Each kind of fault with its settings, and what changes in them at twice the size.
     const FAULTS: [(&str, &str, &[&str]); 12] = [

@@ -10,7 +10,7 @@ use clock::{Duration, Instant};
 pub(super) use envoy::EnvoyRules;
 use envoy::Updates;
 pub(crate) use grpc::{Connectivity, Subchannel};
-use model::internal::GrpcChannel;
+use model::GrpcChannel;
 use policy::{Outcome, OutlierDetector, Usable};
 
 /// What one caller instance knows of the hosts of one service.
@@ -166,7 +166,7 @@ impl Hosts {
             if matches!((&self.rules, members.len()), (Rules::Plain, 1)) {
                 members.clear();
             }
-            policy::internal::set_members(&mut detector, &members);
+            policy::set_members(&mut detector, &members);
             self.detector = Some(detector);
         }
     }
@@ -175,7 +175,7 @@ impl Hosts {
     pub(super) fn replaced(&mut self, now: Instant, host: u32) {
         self.with_detector(now, |detector, time| {
             detector.advance(time);
-            policy::internal::forget_instance(detector, host);
+            policy::forget_instance(detector, host);
         });
         if self.is_candidate(host) {
             let record = &mut self.records_mut()[host as usize];

@@ -2,7 +2,7 @@
 
 use super::{Hold, Op, Pc, Program, REFRESH, ServedBy, StepSite};
 use crate::core::{NONE, sampler};
-use model::internal::{Action, handler_actions, with_wider_holds};
+use model::{Action, handler_actions, with_wider_holds};
 use model::{
     Cache, Condition, HoldOptions, Model, Policy, PolicyId, Reads, Revision, Service, ServiceId,
     ServiceOptions, StepOptions, Target, VariableId,

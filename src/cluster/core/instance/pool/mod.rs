@@ -12,7 +12,7 @@ use branches::Kept;
 use clock::{Duration, Instant};
 use connections::Connections;
 use engine::{Keyed, stream_key};
-use model::internal::{Action, has_action};
+use model::{Action, has_action};
 use model::{Model, PoolOrder};
 use std::collections::BTreeSet;
 

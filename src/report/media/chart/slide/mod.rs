@@ -40,7 +40,7 @@ pub(crate) fn draw_editable(picture: &Picture, alarm: &str) -> Result<Chart, Err
     Ok(Chart {
         name: picture.name,
         of: picture.of.clone(),
-        svg: paint::internal::editable_svg(&canvas, &picture.title),
+        svg: paint::editable_svg(&canvas, &picture.title),
         png: png(&canvas)?,
     })
 }

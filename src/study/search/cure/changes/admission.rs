@@ -8,7 +8,7 @@ use crate::search::cure::amount::Amount;
 use crate::search::cure::change::{Caveat, Edit, Lever};
 use clock::{Duration, Instant};
 use itertools::Itertools;
-use model::internal::{Action, has_action};
+use model::{Action, has_action};
 use model::{Dimension, ServiceId, Set, Source, Target};
 use serde_json::Value;
 

@@ -9,7 +9,7 @@ use crate::search::catalogue::yaml;
 use crate::search::cure::amount::Amount;
 use crate::search::cure::change::{Caveat, Edit, Fact, Lever};
 use itertools::Itertools;
-use model::internal::word;
+use model::word;
 use model::{Dimension, Set};
 use serde_json::Value;
 

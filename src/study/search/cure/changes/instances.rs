@@ -5,7 +5,7 @@ use super::site::{Site, edit};
 use crate::search::catalogue::yaml;
 use crate::search::cure::amount::Amount;
 use crate::search::cure::change::{Caveat, Edit, Fact, Lever};
-use model::internal::{
+use model::{
     Action, Disruption, EndpointKind, disruptions_of, endpoint_kind, has_action, is_stateful,
     written_calls,
 };

@@ -4,8 +4,8 @@ use super::site::Site;
 use crate::search::cure::change::{Caveat, Lever};
 use crate::search::is_within;
 use clock::Duration;
-use model::internal::{QueueSettings, queue_settings};
 use model::{MessageQueue, QueueId, RebalanceProtocol, Set, Sharing};
+use model::{QueueSettings, queue_settings};
 use serde_json::Value;
 
 /// Kafka's `group.min.session.timeout.ms`.

@@ -4,8 +4,8 @@ use super::site::Site;
 use crate::search::catalogue::yaml;
 use crate::search::cure::amount::{Amount, with_times};
 use crate::search::is_within;
-use model::internal::{Key, ModelPath, Role, effective_layers, forms, keys_within, word};
 use model::{Dimension, Loaded, Set};
+use model::{Key, ModelPath, Role, effective_layers, forms, keys_within, word};
 use serde_json::Value;
 
 /// The amounts for a key that has none, or 0.

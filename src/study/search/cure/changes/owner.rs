@@ -3,7 +3,7 @@
 use super::software::Software;
 use crate::search::cure::change::listed;
 use itertools::Itertools;
-use model::internal::{CallSite, EventId, call_sites, endpoint_kind, timeline, written_calls};
+use model::{CallSite, EventId, call_sites, endpoint_kind, timeline, written_calls};
 use model::{FaultKind, Loaded, Model, QueueId, ServiceId, Target};
 use serde_json::Value;
 

@@ -3,7 +3,7 @@
 use super::site::Site;
 use crate::search::cure::change::{Id, Lever};
 use crate::trials::quantity::{number, significant};
-use model::internal::Conflict;
+use model::Conflict;
 
 /// Where two values conflict, keeps only the amounts that go as far as `check` advises, or else the last one. Any other
 /// would leave the race, only rarer.

@@ -6,8 +6,8 @@ use super::site::{Site, edit};
 use crate::search::catalogue::yaml;
 use crate::search::cure::amount::Amount;
 use crate::search::cure::change::{Caveat, Lever};
-use model::internal::word;
-use model::internal::{ModelPath, timeline};
+use model::word;
+use model::{ModelPath, timeline};
 
 fn automatic(window: &str) -> String {
     format!("{{mode: automatic, detect: {{error_rate: 5%, over: {window}}}}}")

@@ -10,8 +10,8 @@ use crate::search::cure::change::{Caveat, Edit, Id, Lever};
 use crate::search::is_within;
 use crate::trials::quantity::significant;
 use itertools::Itertools;
-use model::internal::{EventId, Role, forms, timeline, word};
 use model::{Dimension, Scheduling, Set, Threading, parse_quantity};
+use model::{EventId, Role, forms, timeline, word};
 use serde_json::{Value, json};
 
 /// The multiples of today's amount that are tried. Hardware has small steps, as each costs money, and ends early.
@@ -345,7 +345,7 @@ fn allowed(site: &Site<'_>, mut lever: Lever) -> Option<Lever> {
         (Part::Service(_), "quota.period") if is_raise => return None,
         (Part::Service(_), "quota.period") => lever.effort = Effort::Platform,
         (Part::Service(id), _)
-            if is_within(&key, "discovery") && model::internal::eureka(model, *id).is_some() =>
+            if is_within(&key, "discovery") && model::eureka(model, *id).is_some() =>
         {
             lever = super::eureka::shared(model, *id, &key, lever);
         }

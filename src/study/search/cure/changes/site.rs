@@ -6,7 +6,7 @@ use crate::diagnosis::Effort;
 use crate::search::cure::change::{Caveat, Edit, Fact, Lever, listed};
 use crate::search::cure::leads::Leads;
 use itertools::Itertools;
-use model::internal::{EndpointKind, effective_value, endpoint_kind, is_stateful, timeline};
+use model::{EndpointKind, effective_value, endpoint_kind, is_stateful, timeline};
 use model::{Loaded, Model, ServiceId, Set, Target};
 use serde_json::Value;
 

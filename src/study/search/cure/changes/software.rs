@@ -10,7 +10,7 @@ use crate::search::cure::amount::Amount;
 use crate::search::cure::change::{Id, Lever};
 use crate::search::is_within;
 use itertools::Itertools;
-use model::internal::CallSite;
+use model::CallSite;
 use model::{Loaded, ServiceId};
 use serde_json::Value;
 

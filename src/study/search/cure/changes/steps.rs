@@ -9,7 +9,7 @@ use crate::search::cure::change::{Caveat, Edit, Lever};
 use crate::search::is_within;
 use crate::trials::quantity::{number, written};
 use itertools::Itertools;
-use model::internal::{Action, actions, is_stateful, written_calls};
+use model::{Action, actions, is_stateful, written_calls};
 use model::{Dimension, Set, Target};
 use serde_json::{Value, json};
 
@@ -327,7 +327,7 @@ pub(super) fn own_pools(site: &Site<'_>, own: Target) -> Vec<Lever> {
         let holders = (0..service.endpoints.len()).filter(|endpoint| {
             Action::holds(&actions(site.model, Target { endpoint: *endpoint, ..own }), id)
         });
-        if holders.count() < 2 || model::internal::has_action(site.model, own.service, is_exclusive) {
+        if holders.count() < 2 || model::has_action(site.model, own.service, is_exclusive) {
             return None;
         }
         let pool = Set::new(format!("services.{}.pools.{new}", service.name), yaml(&uses[0].3));

@@ -16,7 +16,7 @@ use crate::search::cure::Leads;
 use crate::search::overlap;
 use crate::trials::bench::Bench;
 use itertools::Itertools;
-use model::internal::written_calls;
+use model::written_calls;
 use model::{Discovery, Loaded, Model};
 use std::mem::{Discriminant, discriminant};
 
@@ -226,7 +226,7 @@ pub(in crate::search::weakest) fn as_written(
             .and_then(|incident| incident.root_causes.first());
         AsWritten {
             objective: slo.clone(),
-            has_faults: model::internal::has_faults(&loaded.model),
+            has_faults: model::has_faults(&loaded.model),
             root_cause: root.map(|root| root.words.clone()),
             location: root.and_then(|root| location(loaded, &root.at)),
         }

@@ -2,8 +2,8 @@
 
 use model::{Set, Template};
 use std::path::Path;
-use stormglass_study::internal::{Diagnosis, confirm_triggers};
 use stormglass_study::record::RunRecord;
+use stormglass_study::{Diagnosis, confirm_triggers};
 use stormglass_study::{Options, Progress, run};
 
 /// A model with changes.

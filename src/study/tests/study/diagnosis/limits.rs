@@ -1,8 +1,8 @@
 //! Incidents whose deciding setting is known from how they were built.
 
 use super::Case;
-use stormglass_study::internal::Side::{High, Low};
-use stormglass_study::internal::{Incident, Mechanism, Symptom, diagnose};
+use stormglass_study::Side::{High, Low};
+use stormglass_study::{Incident, Mechanism, Symptom, diagnose};
 
 fn file(path: &str) -> Case {
     Case::of(

@@ -1,7 +1,7 @@
 //! Where slow requests and messages spend their time, against closed forms.
 
 use super::Case;
-use stormglass_study::internal::{Mechanism, Tail};
+use stormglass_study::{Mechanism, Tail};
 
 /// The time that slow and ordinary requests spend on a mechanism.
 fn times(tail: &Tail, mechanism: Mechanism) -> [f64; 2] {

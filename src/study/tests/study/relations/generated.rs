@@ -3,7 +3,7 @@
 
 use super::{Example, failed, failed_or_late};
 use model::Set;
-use model::internal::conflicts;
+use model::conflicts;
 use rand_xoshiro::Xoshiro256PlusPlus;
 use rand_xoshiro::rand_core::{Rng, SeedableRng};
 use std::ops::RangeInclusive;

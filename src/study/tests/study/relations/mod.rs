@@ -3,7 +3,7 @@
 
 mod generated;
 
-use model::internal::conflicts;
+use model::conflicts;
 use model::{Loaded, Set};
 use stormglass_study::record::RunRecord;
 use stormglass_study::{Options, Progress, run};

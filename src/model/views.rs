@@ -19,7 +19,6 @@ pub use crate::lint::{
     Conflict, conflicts, is_about_preset, is_advisory, offered, pool_conflicts,
     warning_in_scenarios,
 };
-pub use crate::syntax::quantity::parse_duration;
 pub use crate::syntax::set::ModelPath;
 pub use crate::types::actions::{
     Action, actions, actions_in_any_version, handler_actions, has_action,
