@@ -32,6 +32,7 @@ pub(crate) fn make(config: &CustomConfig) -> Result<Box<dyn Custom>, String> {
         ratio,
         min_per_second,
         ttl,
+        ..
     }) = retry.budget
     else {
         return Err("`budget`: it has `ratio` only".into());

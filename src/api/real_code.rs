@@ -12,7 +12,7 @@ pub(crate) fn of<'a>(models: impl IntoIterator<Item = &'a Model>) -> BTreeSet<St
         let calls = call_sites(model);
         for policy in calls.iter().filter_map(|call| call.policy_in(model)) {
             for layer in &policy.config.layers {
-                if let LayerConfig::Custom(custom) = &layer.config {
+                if let LayerConfig::Custom(custom) = layer {
                     found.insert(sentence(custom.maker.name(), "in the policy", &policy.name));
                 }
             }

@@ -8,7 +8,7 @@
 //!
 //! ```
 //! use clock::Duration;
-//! use policy::config::{Backoff, BreakerConfig, Jitter, LayerConfig, PolicyConfig, RetryConfig, Span, Window};
+//! use policy::config::{Backoff, BreakerConfig, Jitter, LayerConfig, PolicyConfig, RetryConfig, Window};
 //! use stormglass_live::{Error, PolicyLayer, Results};
 //! use tower::{Layer, Service, service_fn};
 //!
@@ -32,7 +32,7 @@
 //!             open_for: Duration::from_secs(10),
 //!             ..BreakerConfig::default()
 //!         }),
-//!         LayerConfig::Timeout(Span::Constant(Duration::from_millis(300))),
+//!         LayerConfig::timeout(Duration::from_millis(300)),
 //!     ],
 //! };
 //! let layer = PolicyLayer::builder(config).build(Results).expect("the policy can run here");

@@ -3,7 +3,7 @@
 use crate::types::{Model, PolicyId, ServiceId, StepOptions, TransactionKeys};
 use clock::Duration;
 use policy::Outcome;
-use policy::config::ExtendedPolicy;
+use policy::config::PolicyConfig;
 
 pub use crate::language::doubts::{INCOMPLETE, OPEN_QUESTION, incomplete};
 pub use crate::language::experiment::design::{StatedDesign, stated_design};
@@ -164,7 +164,7 @@ pub fn sources(model: &Model) -> Option<&crate::Sources> {
 }
 
 /// Whether the `fallback` of a policy makes a call whose response is not degraded.
-pub fn has_failover(model: &Model, policy: &ExtendedPolicy) -> bool {
+pub fn has_failover(model: &Model, policy: &PolicyConfig) -> bool {
     model
         .fallback_call(policy)
         .is_some_and(|call| !call.is_degraded)

@@ -60,7 +60,7 @@ pub(crate) fn jittered(
     random: &mut impl FnMut() -> u64,
 ) -> Duration {
     match jitter {
-        Jitter::None => whole,
+        Jitter::None | Jitter::UpToNext => whole,
         Jitter::Full => uniform(Duration::ZERO, whole, random),
         Jitter::Equal => uniform(Duration::from_nanos(whole.as_nanos() / 2), whole, random),
         Jitter::Ratio(ratio) => around(whole, ratio, random),

@@ -12,7 +12,7 @@
 //! The breakers of go-zero (`core/breaker/googlebreaker.go`) and Kratos (aegis, `circuitbreaker/sre/sre.go`) are such
 //! throttles, with further rules.
 
-use crate::config::{ClientThrottleConfig, LayerOptions, Library};
+use crate::config::{ClientThrottleConfig, ThrottleLibrary};
 use crate::driver::Env;
 use crate::frame::{Frame, Root};
 use crate::layer::Descend;
@@ -41,7 +41,8 @@ use core::ops::{AddAssign, SubAssign};
 pub struct ClientThrottle {
     k: f64,
     history: Slices<Counts>,
-    library: Option<Library>,
+    library: Option<ThrottleLibrary>,
+    failure_on: OutcomeSet,
     /// go-zero: when a request last passed while others were refused.
     last_pass: Option<Instant>,
 }
@@ -60,10 +61,6 @@ const GO_ZERO_PROTECTED: f64 = 5.0;
 const GO_ZERO_LEAST_K: f64 = 1.1;
 /// It lets a request pass if none has for longer than this.
 const GO_ZERO_PROBE: Duration = Duration::from_secs(1);
-
-const REFUSALS: OutcomeSet = OutcomeSet::NONE
-    .with(Outcome::Rejected)
-    .with(Outcome::Unavailable);
 
 #[derive(Clone, Copy, Debug, Default)]
 struct Counts {
@@ -92,19 +89,16 @@ impl SubAssign for Counts {
 impl ClientThrottle {
     /// Creates a throttle without history. `config.scope` is ignored: it is for callers that keep several.
     pub fn new(config: &ClientThrottleConfig) -> Self {
-        Self::like(None, config)
-    }
-
-    fn like(library: Option<Library>, config: &ClientThrottleConfig) -> Self {
-        let slices = match library {
-            Some(Library::GoZero) => GO_ZERO_SLICES,
-            Some(Library::Kratos) => KRATOS_SLICES,
+        let slices = match config.library {
+            Some(ThrottleLibrary::GoZero) => GO_ZERO_SLICES,
+            Some(ThrottleLibrary::Kratos) => KRATOS_SLICES,
             _ => SLICES,
         };
         Self {
             k: config.k,
             history: Slices::new(config.window, slices),
-            library,
+            library: config.library,
+            failure_on: config.failure_on,
             last_pass: None,
         }
     }
@@ -119,8 +113,10 @@ impl ClientThrottle {
     pub fn admit(&mut self, now: Instant, random: u64) -> Result<(), Rejected> {
         let uniform = (random >> 11) as f64 / (1u64 << 53) as f64;
         let passes = match self.library {
-            Some(Library::GoZero) => self.go_zero_passes(now, uniform),
-            Some(Library::Kratos) if self.history.sum(now).requests < KRATOS_MINIMUM => true,
+            Some(ThrottleLibrary::GoZero) => self.go_zero_passes(now, uniform),
+            Some(ThrottleLibrary::Kratos) if self.history.sum(now).requests < KRATOS_MINIMUM => {
+                true
+            }
             _ => uniform >= self.refusal_probability(now),
         };
         if passes {
@@ -139,7 +135,7 @@ impl ClientThrottle {
     /// A request that was sent ended. One that was given up without an outcome is not recorded.
     #[inline]
     pub fn record(&mut self, now: Instant, outcome: Outcome) {
-        self.count(now, !REFUSALS.contains(outcome));
+        self.count(now, !self.failure_on.contains(outcome));
     }
 
     /// The share of requests that is refused just now, 0 to below 1.
@@ -194,19 +190,13 @@ const ADMITTED: u32 = 1;
 #[derive(Clone, Debug)]
 pub(crate) struct ClientThrottleLayer {
     throttles: Scoped<ClientThrottle>,
-    failure_on: OutcomeSet,
 }
 
 impl ClientThrottleLayer {
-    pub(crate) fn new(
-        config: &ClientThrottleConfig,
-        options: LayerOptions,
-        instances: u32,
-    ) -> Self {
-        let fresh = ClientThrottle::like(options.library, config);
+    pub(crate) fn new(config: &ClientThrottleConfig, instances: u32) -> Self {
+        let fresh = ClientThrottle::new(config);
         Self {
             throttles: Scoped::new(config.scope, instances, fresh),
-            failure_on: options.throttle_on.unwrap_or(REFUSALS),
         }
     }
 
@@ -244,8 +234,8 @@ impl ClientThrottleLayer {
     ) {
         let Frame { state, index, .. } = core::mem::take(frame);
         if state == ADMITTED {
-            let accepted = !self.failure_on.covers(outcome, by_caller);
-            self.throttles.get(index).count(now, accepted);
+            let throttle = self.throttles.get(index);
+            throttle.count(now, !throttle.failure_on.covers(outcome, by_caller));
         }
     }
 

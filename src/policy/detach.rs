@@ -1,6 +1,6 @@
 //! A timeout that stops waiting without cancelling: what is inside of it becomes a call of its own.
 
-use crate::config::{ExtendedPolicy, LayerConfig};
+use crate::config::TimeoutKind;
 use crate::driver::{Attempt, TimerId, Token};
 use crate::frame::{Frame, Root};
 use crate::hedge::Hedge;
@@ -10,22 +10,25 @@ use crate::pipeline::Pipeline;
 use crate::timeout::TimeoutLayer;
 use core::ops::Range;
 
-/// The timers of the `deadline` layers in the pipeline of a policy, each with the position of its layer.
-pub fn deadline_timers(pipeline: &Pipeline, policy: &ExtendedPolicy) -> Vec<(TimerId, usize)> {
-    let layers = policy.layers.iter();
-    let layers = Vec::from_iter(layers.filter(|it| !matches!(it.config, LayerConfig::Hedge(_))));
-    let timers = (0..pipeline.slots()).map(|timer| timer as TimerId);
-    let placed = timers.filter_map(|timer| Some((timer, pipeline.position_of(timer)?)));
-    placed
-        .filter(|(_, at)| layers[*at].options.is_deadline)
-        .collect()
-}
-
 impl Pipeline {
-    /// Whether a timer is that of a timeout that [detaches](crate::config::LayerOptions::detaches).
+    /// The timers of its `deadline` layers, each with the position of its layer.
+    pub fn deadline_timers(&self) -> Vec<(TimerId, usize)> {
+        let timers = (0..self.slots()).map(|timer| timer as TimerId);
+        timers
+            .filter(|timer| self.is_timeout(*timer, TimeoutKind::Deadline))
+            .filter_map(|timer| Some((timer, self.position_of(timer)?)))
+            .collect()
+    }
+
+    #[inline]
+    fn is_timeout(&self, timer: TimerId, kind: TimeoutKind) -> bool {
+        matches!(self.layer_of(timer), Some(Layer::Timeout(layer)) if layer.0.kind == kind)
+    }
+
+    /// Whether a timer is that of a timeout that [detaches](TimeoutKind::Detaching).
     #[inline]
     pub fn detaches(&self, timer: TimerId) -> bool {
-        matches!(self.layer_of(timer), Some(Layer::Timeout(layer)) if layer.detaches)
+        self.is_timeout(timer, TimeoutKind::Detaching)
     }
 
     /// The timer of a timeout that [`detaches`](Self::detaches) is due. Moves all that the call holds inside of the timeout

@@ -1,43 +1,12 @@
 //! A change of the settings while calls are in flight: new calls use a new pipeline, which takes over what the old one
 //! has learned.
 
-use crate::config::{ExtendedPolicy, LayerConfig};
+use crate::config::{LayerConfig, PolicyConfig};
 use crate::layer::Layer;
 use crate::pipeline::Pipeline;
 use clock::Instant;
 
 impl Pipeline {
-    /// Takes over the state of the layers that `config` has in common with `old_config`: breakers, rate limits,
-    /// throttles, the value of a concurrency limit, and retry budgets. Both pipelines must have been made from these
-    /// configurations, for the same number of instances.
-    ///
-    /// Calls in flight end in the pipeline in which they began, and hold their places only there. The breakers of `old`
-    /// are closed, so that none counts twice.
-    pub fn take_over(
-        &mut self,
-        now: Instant,
-        config: &ExtendedPolicy,
-        old: &mut Self,
-        old_config: &ExtendedPolicy,
-    ) {
-        let [new_configs, old_configs] = [config, old_config].map(|policy| {
-            let layers = policy.layers.iter();
-            layers.filter(|layer| !matches!(layer.config, LayerConfig::Hedge(_)))
-        });
-        let mut unused = Vec::from_iter(old_configs.zip(&old.layers));
-        for (config, layer) in new_configs.zip(&mut self.layers) {
-            let same = unused.iter().position(|(other, _)| *other == config);
-            // A budget outlives a change of the attempts or of the backoff.
-            let retry = unused.iter().position(|(_, other)| {
-                matches!((&*layer, other), (Layer::Retry(_), Layer::Retry(_)))
-            });
-            if let Some(at) = same.or(retry) {
-                layer.take_over(unused.remove(at).1);
-            }
-        }
-        old.close_breakers(now);
-    }
-
     fn close_breakers(&mut self, now: Instant) {
         for layer in &mut self.layers {
             if let Layer::CircuitBreaker(breakers) = layer {
@@ -69,12 +38,12 @@ pub fn swap_layer([(one, a), (other, b)]: [(&mut Pipeline, usize); 2]) {
 /// also outlives a change of the attempts or of the backoff. The breakers that are left in `old` are closed.
 pub fn retire(
     now: Instant,
-    old: (&mut Pipeline, &ExtendedPolicy),
-    new: (&mut Pipeline, &ExtendedPolicy),
+    old: (&mut Pipeline, &PolicyConfig),
+    new: (&mut Pipeline, &PolicyConfig),
 ) {
-    let changed_retries = |own: &ExtendedPolicy, other: &ExtendedPolicy| {
+    let changed_retries = |own: &PolicyConfig, other: &PolicyConfig| {
         let layers = own.layers.iter().enumerate();
-        let retries = layers.filter(|(_, it)| matches!(it.config, LayerConfig::Retry(_)));
+        let retries = layers.filter(|(_, it)| matches!(it, LayerConfig::Retry(_)));
         Vec::from_iter(
             retries
                 .filter(|(_, it)| !other.layers.contains(it))
@@ -83,8 +52,11 @@ pub fn retire(
     };
     let from = changed_retries(old.1, new.1).into_iter();
     for (from, to) in from.zip(changed_retries(new.1, old.1)) {
-        if let (Some(from), Some(to)) = (old.0.index_of(from), new.0.index_of(to)) {
-            new.0.layers[to].take_over(&old.0.layers[from]);
+        if let (Some(from), Some(to)) = (old.0.index_of(from), new.0.index_of(to))
+            && let (Layer::Retry(old), Layer::Retry(new)) =
+                (&old.0.layers[from], &mut new.0.layers[to])
+        {
+            new.take_over(old);
         }
     }
     old.0.close_breakers(now);
@@ -95,20 +67,6 @@ pub fn close_breakers_of(pipeline: &mut Pipeline, now: Instant, instance: u32) {
     for layer in &mut pipeline.layers {
         if let Layer::CircuitBreaker(breakers) = layer {
             breakers.close_one(now, instance);
-        }
-    }
-}
-
-impl Layer {
-    fn take_over(&mut self, old: &Self) {
-        match (self, old) {
-            (Self::Retry(new), Self::Retry(old)) => new.take_over(old),
-            (Self::CircuitBreaker(new), Self::CircuitBreaker(old)) => new.take_over(old),
-            (Self::ConcurrencyLimit(new), Self::ConcurrencyLimit(old)) => new.take_over(old),
-            (Self::RateLimit(new), Self::RateLimit(old)) => new.clone_from(old),
-            (Self::ClientThrottle(new), Self::ClientThrottle(old)) => new.clone_from(old),
-            // They have no state but their calls in flight, or one that is unknown.
-            _ => {}
         }
     }
 }

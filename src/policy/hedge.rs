@@ -2,7 +2,7 @@
 //!
 //! The pipeline manages the copies and carries out the decisions.
 
-use crate::config::{AllFailed, HedgeConfig, HedgeDelay, LayerOptions};
+use crate::config::{AllFailed, HedgeConfig, HedgeDelay};
 use crate::driver::{Action, Env, Pushback, Sink, TimerId};
 use crate::frame::Frame;
 use crate::outcome::Outcome;
@@ -66,16 +66,14 @@ const LAST: u32 = 0xff << LAST_SHIFT;
 const DRAWN_SHIFT: u32 = 16;
 
 impl Hedge {
-    pub(crate) fn new(config: &HedgeConfig, options: LayerOptions, slot: TimerId) -> Self {
+    pub(crate) fn new(config: &HedgeConfig, slot: TimerId) -> Self {
         Self {
             config: *config,
             latencies: match config.delay {
                 HedgeDelay::Quantile { quantile, .. } => Some(RecentQuantile::new(quantile)),
                 _ => None,
             },
-            budget: config
-                .budget
-                .map(|budget| RetryBudget::with_deposits(budget, options.deposit_on_success)),
+            budget: config.budget.map(RetryBudget::new),
             slot,
         }
     }

@@ -8,7 +8,7 @@ use crate::breaker::BreakerLayer;
 use crate::bulkhead::BulkheadLayer;
 use crate::client_throttle::ClientThrottleLayer;
 use crate::concurrency::ConcurrencyLayer;
-use crate::config::{LayerConfig, LayerOptions};
+use crate::config::LayerConfig;
 use crate::custom::CustomLayer;
 use crate::driver::{Env, Sink, TimerId, Token};
 use crate::fallback::FallbackLayer;
@@ -73,26 +73,20 @@ pub(crate) enum Fired {
 }
 
 impl Layer {
-    pub(crate) fn new(config: &LayerConfig, options: LayerOptions, instances: u32) -> Self {
+    pub(crate) fn new(config: &LayerConfig, instances: u32) -> Self {
         match config {
-            LayerConfig::Fallback(c) => {
-                Self::Fallback(FallbackLayer::new(*c, options.fallback_call.is_some()))
-            }
-            LayerConfig::Retry(c) => Self::Retry(RetryLayer::new(c, options, instances)),
-            LayerConfig::CircuitBreaker(c) => {
-                Self::CircuitBreaker(BreakerLayer::new(c, options, instances))
-            }
-            LayerConfig::RateLimit(c) => {
-                Self::RateLimit(RateLimitLayer::new(c, options, instances))
-            }
-            LayerConfig::Bulkhead(c) => Self::Bulkhead(BulkheadLayer::new(c, options, instances)),
-            LayerConfig::Timeout(span) => Self::Timeout(TimeoutLayer::new(*span, options.detaches)),
+            LayerConfig::Fallback(c) => Self::Fallback(FallbackLayer(*c)),
+            LayerConfig::Retry(c) => Self::Retry(RetryLayer::new(c, instances)),
+            LayerConfig::CircuitBreaker(c) => Self::CircuitBreaker(BreakerLayer::new(c, instances)),
+            LayerConfig::RateLimit(c) => Self::RateLimit(RateLimitLayer::new(c, instances)),
+            LayerConfig::Bulkhead(c) => Self::Bulkhead(BulkheadLayer::new(c, instances)),
+            LayerConfig::Timeout(c) => Self::Timeout(TimeoutLayer(*c)),
             LayerConfig::Hedge(_) => unreachable!("a hedge is not a layer of one path"),
             LayerConfig::ConcurrencyLimit(c) => {
                 Self::ConcurrencyLimit(ConcurrencyLayer::new(c, instances))
             }
             LayerConfig::ClientThrottle(c) => {
-                Self::ClientThrottle(ClientThrottleLayer::new(c, options, instances))
+                Self::ClientThrottle(ClientThrottleLayer::new(c, instances))
             }
             LayerConfig::Custom(c) => Self::Custom(CustomLayer::new(c, instances)),
         }
@@ -158,7 +152,7 @@ impl Layer {
         match self {
             Self::Fallback(layer) => {
                 let replaced = layer.record(outcome, root.is_refused());
-                if layer.has_call && replaced != outcome {
+                if layer.0.call.is_some() && replaced != outcome {
                     out.falls_back();
                     return Ascend::Pass(outcome);
                 }

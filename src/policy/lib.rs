@@ -72,7 +72,6 @@ mod window;
 
 pub use admission::has_limited_rate;
 pub use balance::round_robin::start_among;
-pub use detach::deadline_timers;
 pub use handover::{close_breakers_of, retire, swap_layer};
 pub use outlier::members::{forget_instance, set_members};
 pub use queue::{oldest_since, passed_over_since};

@@ -4,7 +4,7 @@
 //! events to the pipeline, and performs the actions that the pipeline returns.
 
 use crate::bulkhead::BulkheadCounts;
-use crate::config::{ExtendedPolicy, LayerConfig, PolicyConfig};
+use crate::config::{LayerConfig, PolicyConfig};
 use crate::driver::{Action, Attempt, CallEvent, Env, Sink, TimerId, Token};
 use crate::frame::Frame;
 use crate::hedge::Hedge;
@@ -63,24 +63,16 @@ impl Pipeline {
     /// [`Maker`]: crate::custom::Maker
     /// [`Maker::make`]: crate::custom::Maker::make
     pub fn new(config: &PolicyConfig, instances: u32) -> Self {
-        Self::extended(&config.clone().into(), instances)
-    }
-
-    /// The same for layers with options.
-    pub fn extended(config: &ExtendedPolicy, instances: u32) -> Self {
         let slots = config.slots().expect("one hedge, and not too many slots");
         let mut outside = None;
         let mut layers = Vec::with_capacity(config.layers.len());
         for layer in &config.layers {
-            match &layer.config {
+            match layer {
                 LayerConfig::Hedge(hedge) => {
                     let slot = layers.len() as TimerId;
-                    outside = Some((
-                        layers.len(),
-                        Box::new(Hedge::new(hedge, layer.options, slot)),
-                    ));
+                    outside = Some((layers.len(), Box::new(Hedge::new(hedge, slot))));
                 }
-                other => layers.push(Layer::new(other, layer.options, instances)),
+                other => layers.push(Layer::new(other, instances)),
             }
         }
         let (outside, hedge) =

@@ -5,7 +5,7 @@
 
 use crate::adaptive::AdaptiveRateLimiter;
 use crate::backoff;
-use crate::config::{self, Heed, LayerOptions, RetryConfig};
+use crate::config::{self, Heed, RetryConfig};
 use crate::driver::{Action, Attempt, Env, Pushback, Sink, TimerId};
 use crate::frame::{Frame, Root};
 use crate::java_backoff;
@@ -18,7 +18,6 @@ use clock::{Duration, Instant};
 #[derive(Clone, Debug)]
 pub(crate) struct RetryLayer {
     config: RetryConfig,
-    options: LayerOptions,
     /// Also keeps a call that is refused repeatedly without delay from running forever: no call has more runs
     /// than there are numbers for attempts.
     runs: u32,
@@ -32,8 +31,8 @@ pub(crate) struct RetryLayer {
 }
 
 impl RetryLayer {
-    pub(crate) fn new(config: &RetryConfig, options: LayerOptions, instances: u32) -> Self {
-        let attempts = if options.once_per_instance {
+    pub(crate) fn new(config: &RetryConfig, instances: u32) -> Self {
+        let attempts = if config.once_per_instance {
             config.attempts.min(instances.max(1))
         } else {
             config.attempts
@@ -41,15 +40,12 @@ impl RetryLayer {
         Self {
             runs: attempts.min(u32::from(Attempt::MAX) + 1),
             first_bases: [1, 2, 3].map(|n| backoff::base(config.backoff, n)),
-            budget: config
-                .budget
-                .map(|budget| RetryBudget::with_deposits(budget, options.deposit_on_success)),
+            budget: config.budget.map(RetryBudget::new),
             limiter: config
                 .adaptive
                 .map(|config| Box::new(AdaptiveRateLimiter::new(config))),
             histories: RetryHistories::default(),
             config: config.clone(),
-            options,
         }
     }
 
@@ -57,8 +53,7 @@ impl RetryLayer {
     pub(crate) fn take_over(&mut self, old: &Self) {
         // Envoy's budget is only a count of the calls in flight.
         let has_history = !matches!(self.config.budget, Some(config::RetryBudget::Envoy { .. }));
-        let budget = |layer: &Self| (layer.config.budget, layer.options.deposit_on_success);
-        if has_history && budget(self) == budget(old) {
+        if has_history && self.config.budget == old.config.budget {
             self.budget.clone_from(&old.budget);
         }
         if self.config.adaptive == old.config.adaptive {
@@ -92,7 +87,7 @@ impl RetryLayer {
     /// Whether the target of an attempt depends on earlier ones; only then do calls have histories.
     #[inline(always)]
     fn tracks_instances(&self) -> bool {
-        self.options.repicks > 0 || self.options.same_instance
+        self.config.repicks > 0 || self.config.same_instance
     }
 
     #[inline(always)]
@@ -178,7 +173,7 @@ impl RetryLayer {
             self.budget_of(&mut call, RetryBudget::pause);
             if granted {
                 call.wait(Waiting::Backoff);
-                if self.options.same_instance {
+                if self.config.same_instance {
                     let instance = root.target(env);
                     self.histories.of(call.word()).tried.push(instance);
                     out.waits_for(instance, true);
@@ -228,12 +223,11 @@ impl RetryLayer {
             call.word()
         };
         let (jitter, random) = (self.config.jitter, &mut || env.random());
-        let delay = (self.options.library)
-            .and_then(|_| java_backoff::delay(*backoff, jitter, &self.options, n, random))
+        let delay = (self.config.library)
+            .and_then(|library| java_backoff::delay(*backoff, jitter, library, n, random))
             .unwrap_or_else(|| backoff::jittered(backoff, jitter, n, base, memory, random));
         match (self.config.heed, pushback) {
-            (Heed::Clamp, Pushback::After(wish)) => {
-                let range = self.options.clamp;
+            (Heed::Clamp(range), Pushback::After(wish)) => {
                 let least = if range.shorter { Duration::ZERO } else { delay };
                 wish.clamp(least, delay.saturating_add(range.longer))
             }
@@ -253,9 +247,9 @@ impl RetryLayer {
         out: &mut impl Sink,
     ) -> bool {
         self.budget_of(call, RetryBudget::resume);
-        if self.options.same_instance {
+        if self.config.same_instance {
             self.leave_instance(call, out);
-        } else if self.options.repicks > 0 {
+        } else if self.config.repicks > 0 {
             self.change_target(root, call, env);
         } else {
             root.forget_target();
@@ -281,7 +275,7 @@ impl RetryLayer {
         if was_sent {
             tried.push(root.target(env));
         }
-        for _ in 0..=self.options.repicks {
+        for _ in 0..=self.config.repicks {
             if !tried.contains(&root.another_target(tried, env)) {
                 break;
             }
@@ -368,7 +362,7 @@ impl RetryLayer {
         if call.stop_waiting().is_some() {
             out.push(Action::CancelTimer(id));
         }
-        if self.options.same_instance {
+        if self.config.same_instance {
             self.leave_instance(&mut call, out);
         }
         if let Some(budget) = &mut self.budget {

@@ -1,6 +1,6 @@
 //! Timeout: gives up the inner call after a time. It has no state between calls.
 
-use crate::config::Span;
+use crate::config::{Span, TimeoutConfig};
 use crate::driver::{Action, Env, Sink, TimerId};
 use crate::frame::Frame;
 use crate::layer::{Ascend, Fired};
@@ -12,18 +12,11 @@ const ARMED: u32 = 1;
 const DETACHED: u32 = 2;
 
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct TimeoutLayer {
-    span: Span,
-    pub(crate) detaches: bool,
-}
+pub(crate) struct TimeoutLayer(pub(crate) TimeoutConfig);
 
 impl TimeoutLayer {
-    pub(crate) fn new(span: Span, detaches: bool) -> Self {
-        Self { span, detaches }
-    }
-
     pub(crate) fn constant(&self) -> Option<Duration> {
-        match self.span {
+        match self.0.after {
             Span::Constant(span) => Some(span),
             Span::Sampled(_) => None,
         }
@@ -38,7 +31,7 @@ impl TimeoutLayer {
         env: &mut impl Env,
         out: &mut impl Sink,
     ) {
-        let span = match self.span {
+        let span = match self.0.after {
             Span::Constant(span) => span,
             Span::Sampled(source) => env.sample(source),
         };

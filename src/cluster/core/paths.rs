@@ -16,7 +16,7 @@ use model::{
     Distribution, Link, Model, Network, Policy, PolicyId, Scheduling, Service, Source, Target,
     Threading, Workload,
 };
-use policy::config::{BalancerConfig, Discipline, LayerConfig, Span};
+use policy::config::{BalancerConfig, Discipline};
 use policy::{Pipeline, Shortcut};
 
 /// An event loop, from the slowest to the fastest. All give the same results.
@@ -199,7 +199,7 @@ fn of_model(model: &Model) -> Path {
         .iter()
         .chain(revisions.iter().flat_map(|it| &it.policies));
     let mut layers = policies.flat_map(|it| &it.config.layers);
-    if layers.any(|it| it.options.is_deadline || it.options.fallback_call.is_some())
+    if layers.any(|it| it.is_deadline() || it.fallback_call().is_some())
         || super::instance::context::are_read(model)
         || (0..services.len()).any(|it| {
             has_action(model, it, |step| {
@@ -402,10 +402,7 @@ fn is_at_most_a_timeout(model: &Model, policy: Option<PolicyId>) -> bool {
         let Policy { name: _, config } = &model.policies[policy];
         match &config.layers[..] {
             [] => true,
-            [layer] => {
-                matches!(layer.config, LayerConfig::Timeout(Span::Constant(_)))
-                    && !layer.options.detaches
-            }
+            [layer] => layer.constant_timeout().is_some() && !layer.detaches(),
             _ => false,
         }
     })

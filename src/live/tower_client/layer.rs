@@ -5,7 +5,7 @@ use super::shared::{Observer, Shared};
 use crate::Sampler;
 use crate::random::entropy;
 use policy::Pipeline;
-use policy::config::{ExtendedPolicy, LayerConfig, PolicyConfig, Span};
+use policy::config::{LayerConfig, PolicyConfig, Span};
 use std::fmt;
 use std::sync::Arc;
 use tower::Layer;
@@ -21,7 +21,7 @@ pub struct PolicyLayer<C> {
 /// Collects what a policy needs in addition to its configuration.
 #[derive(Clone)]
 pub struct Builder {
-    config: ExtendedPolicy,
+    config: PolicyConfig,
     seed: Option<u64>,
     instances: u32,
     sampler: Option<Arc<Sampler>>,
@@ -54,11 +54,6 @@ pub enum BuildError {
 impl PolicyLayer<()> {
     /// Starts a builder; [`Builder::build`] makes the layer.
     pub fn builder(config: PolicyConfig) -> Builder {
-        Self::extended(config.into())
-    }
-
-    /// The same for layers with options, such as the presets of whole stacks.
-    pub fn extended(config: ExtendedPolicy) -> Builder {
         Builder {
             config,
             seed: None,
@@ -112,9 +107,12 @@ impl Builder {
             return Err(BuildError::Layers);
         }
         for layer in &self.config.layers {
-            match &layer.config {
-                LayerConfig::Timeout(Span::Sampled(source)) if self.sampler.is_none() => {
-                    return Err(BuildError::NoSampler(*source));
+            match layer {
+                LayerConfig::Timeout(timeout)
+                    if let Span::Sampled(source) = timeout.after
+                        && self.sampler.is_none() =>
+                {
+                    return Err(BuildError::NoSampler(source));
                 }
                 LayerConfig::Custom(custom) => {
                     let refused = |why| BuildError::Refused {
@@ -145,7 +143,7 @@ impl<S, C: Clone> Layer<S> for PolicyLayer<C> {
             observer,
         } = &self.builder;
         let shared = Shared::new(
-            Pipeline::extended(config, *instances),
+            Pipeline::new(config, *instances),
             self.classify.clone(),
             seed.unwrap_or_else(entropy),
             *instances,

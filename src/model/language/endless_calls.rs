@@ -336,7 +336,7 @@ fn of_calls(calls: &[(Target, Option<PolicyId>)], model: &Model, ends: &Ends) ->
         return Termination::SUCCEEDS;
     };
     let callee = ends.of(*target);
-    let layers = || model.layers(*policy).iter().map(|layer| &layer.config);
+    let layers = || model.layers(*policy).iter();
     let is_outage = ends.followed == Followed::Fallbacks && !fallbacks.is_empty();
     if is_outage && callee.can_end() {
         return of_calls(fallbacks, model, ends);

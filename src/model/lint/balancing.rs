@@ -16,8 +16,8 @@ pub(super) fn never_ejects(graph: &Graph<'_>, out: &mut Warnings<'_>) {
             continue;
         };
         let instances = service.max_instances();
-        let never = ejection.options.rules == EjectionRules::Envoy
-            && !ejection.options.always_eject_one
+        let never = ejection.rules == EjectionRules::Envoy
+            && !ejection.always_eject_one
             && 1.0 / f64::from(instances) > ejection.max_ejection;
         if instances > 1 && never {
             let (name, most) = (&service.name, figure(100.0 * ejection.max_ejection));

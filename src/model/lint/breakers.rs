@@ -28,7 +28,7 @@ pub(super) fn check(graph: &Graph<'_>, flow: &Flow, out: &mut Warnings<'_>) {
             continue;
         }
         for (index, layer) in graph.layers(site).iter().enumerate() {
-            let LayerConfig::CircuitBreaker(breaker) = &layer.config else {
+            let LayerConfig::CircuitBreaker(breaker) = layer else {
                 continue;
             };
             let Window::Time { length, .. } = breaker.window else {
@@ -47,13 +47,7 @@ pub(super) fn check(graph: &Graph<'_>, flow: &Flow, out: &mut Warnings<'_>) {
             // While calls fail, it also sees the retries outside of it.
             let outer = graph.layers(site)[..index].iter();
             let runs: f64 = outer
-                .filter_map(|it| {
-                    Some(retry_runs(
-                        retry(it)?,
-                        it.options,
-                        graph.instances_called(site),
-                    ))
-                })
+                .filter_map(|it| Some(retry_runs(retry(it)?, graph.instances_called(site))))
                 .product();
             // If there are no calls at all, the endpoint is reported as unused.
             if calls == 0.0 || runs * expected >= f64::from(minimum_calls) {

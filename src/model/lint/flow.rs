@@ -198,7 +198,7 @@ impl Channel {
             let runs = &self.layers[index];
             let sum: f64 = rates.iter().sum();
             self.entering[index] = sum;
-            let scope = match &layer.config {
+            let scope = match layer {
                 LayerConfig::Bulkhead(bulkhead) => bulkhead.scope,
                 LayerConfig::ConcurrencyLimit(limit) => limit.scope,
                 _ => Scope::Service,
@@ -206,7 +206,7 @@ impl Channel {
             let most = if let Some(limit) = rate_limit(layer) {
                 let key_count = limit.keys.map_or(1, |keys| keys.min(graph.keys()));
                 Some(
-                    sustained_rate(limit.algorithm) / graph.model.mean_cost(layer.options.cost)
+                    sustained_rate(limit.algorithm) / graph.model.mean_cost(limit.cost)
                         * states(limit.scope)
                         * f64::from(key_count),
                 )

@@ -98,7 +98,7 @@ fn hottest_share(keys: Keys) -> f64 {
 fn allowed_by_policy(graph: &Graph<'_>, site: &CallSite) -> f64 {
     let rates = graph.layers(site).iter().filter_map(|layer| {
         let limit = rate_limit(layer).filter(|limit| limit.keys.is_some())?;
-        Some(sustained_rate(limit.algorithm) / graph.model.mean_cost(layer.options.cost))
+        Some(sustained_rate(limit.algorithm) / graph.model.mean_cost(limit.cost))
     });
     rates.fold(f64::INFINITY, f64::min) * f64::from(graph.callers(site))
 }

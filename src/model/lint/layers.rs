@@ -3,7 +3,7 @@
 
 use policy::Outcome;
 use policy::config::{
-    ConcurrencyAlgorithm, HedgeConfig, HedgeDelay, LayerConfig, LayerOptions, RateAlgorithm,
+    ConcurrencyAlgorithm, Depositors, HedgeConfig, HedgeDelay, LayerConfig, RateAlgorithm,
     RateLimitConfig, RetryBudget, RetryConfig, Role,
 };
 
@@ -66,11 +66,14 @@ pub(super) fn sustained_rate(algorithm: RateAlgorithm) -> f64 {
 
 /// How often a retry or a hedge runs the call while everything fails, on average over many calls: its attempts,
 /// or what its budget allows.
-fn max_runs(attempts: u32, budget: Option<&RetryBudget>, options: LayerOptions) -> f64 {
+fn max_runs(attempts: u32, budget: Option<&RetryBudget>) -> f64 {
     let attempts = f64::from(attempts);
     match budget {
         None => attempts,
-        Some(RetryBudget::Ratio { .. }) if options.deposit_on_success => 1.0,
+        Some(RetryBudget::Ratio {
+            depositors: Depositors::Successes,
+            ..
+        }) => 1.0,
         Some(RetryBudget::Ratio { ratio, .. }) => attempts.min(1.0 + ratio),
         Some(RetryBudget::Tokens {
             cost,
@@ -87,21 +90,21 @@ fn max_runs(attempts: u32, budget: Option<&RetryBudget>, options: LayerOptions) 
 }
 
 /// `instances` are those of the callee.
-pub(super) fn retry_runs(retry: &RetryConfig, options: LayerOptions, instances: u32) -> f64 {
-    let most = if options.once_per_instance {
+pub(super) fn retry_runs(retry: &RetryConfig, instances: u32) -> f64 {
+    let most = if retry.once_per_instance {
         instances
     } else {
         u32::MAX
     };
-    max_runs(retry.attempts.min(most), retry.budget.as_ref(), options)
+    max_runs(retry.attempts.min(most), retry.budget.as_ref())
 }
 
-pub(super) fn hedge_runs(hedge: &HedgeConfig, options: LayerOptions) -> f64 {
-    max_runs(hedge.attempts, hedge.budget.as_ref(), options)
+pub(super) fn hedge_runs(hedge: &HedgeConfig) -> f64 {
+    max_runs(hedge.attempts, hedge.budget.as_ref())
 }
 
 /// How many copies a hedge certainly sends of a call that takes at least `least` nanoseconds.
-pub(super) fn min_copies(hedge: &HedgeConfig, options: LayerOptions, least: f64) -> f64 {
+pub(super) fn min_copies(hedge: &HedgeConfig, least: f64) -> f64 {
     let copies = match hedge.delay {
         HedgeDelay::After(delay) if delay.is_zero() => f64::from(hedge.attempts),
         HedgeDelay::After(delay) => (least / delay.as_nanos() as f64).ceil().max(1.0),
@@ -109,7 +112,7 @@ pub(super) fn min_copies(hedge: &HedgeConfig, options: LayerOptions, least: f64)
         HedgeDelay::Quantile { quantile, .. } => 2.0 - quantile,
         HedgeDelay::OnFailure => 1.0,
     };
-    copies.min(hedge_runs(hedge, options))
+    copies.min(hedge_runs(hedge))
 }
 
 /// The longest time, in nanoseconds, that a hedge lasts without an answer, if each copy lasts `each`.

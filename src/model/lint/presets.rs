@@ -6,7 +6,7 @@ use super::warnings::Warnings;
 use crate::types::{CrashMode, FaultKind, Model, Place, PolicyId, ServiceId, Target};
 use crate::{call_sites, error_outcome, layers_in, timeline};
 use policy::Outcome;
-use policy::config::{ExtendedPolicy, LayerConfig};
+use policy::config::{LayerConfig, PolicyConfig};
 use serde_json::Value as Json;
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -39,7 +39,7 @@ pub(super) fn check(graph: &Graph<'_>, out: &mut Warnings<'_>) {
                     .any(|other| other.0 == *caller && other.1.service != target.service)
         };
         for (index, layer) in policy.config.layers.iter().enumerate() {
-            let difference = match (&layer.config, preset(&written[index])) {
+            let difference = match (layer, preset(&written[index])) {
                 (LayerConfig::Retry(retry), Some(name @ ("istio" | "haproxy")))
                     if retry.attempts > 1
                         && retry.retry_on.contains(Outcome::Unavailable)
@@ -156,9 +156,9 @@ fn instances_of(model: &Model, service: ServiceId, place: Place) -> usize {
     all.filter(|(of, ..)| *of == service).count()
 }
 
-fn is_httpclient_without_resets(policy: &ExtendedPolicy, index: usize) -> bool {
+fn is_httpclient_without_resets(policy: &PolicyConfig, index: usize) -> bool {
     let repeats = |layer: &LayerConfig| matches!(layer, LayerConfig::Retry(retry) if retry.retry_on.contains(Outcome::Unavailable));
-    policy.layers[index] == ExtendedPolicy::apache_httpclient().layers[0]
+    policy.layers[index] == PolicyConfig::apache_httpclient().layers[0]
         && !policy.layers.iter().any(|layer| repeats(layer))
 }
 

@@ -64,9 +64,7 @@ pub(super) fn check(graph: &Graph<'_>, out: &mut Warnings<'_>) {
         }
         let hedged = path.iter().any(|(site, _)| {
             let layers = graph.layers(&graph.sites[*site]);
-            layers
-                .iter()
-                .any(|l| matches!(l.config, LayerConfig::Hedge(_)))
+            layers.iter().any(|l| matches!(l, LayerConfig::Hedge(_)))
         });
         let what = if hedged {
             "retries and hedges"
@@ -144,7 +142,7 @@ fn attempts(graph: &Graph<'_>, site: &CallSite, below: f64) -> Attempts {
     let (mut total, mut visible) = (1.0, below);
     let mut has_timeout = false;
     for layer in graph.layers(site).iter().rev() {
-        let (runs, multiplies) = match &layer.config {
+        let (runs, multiplies) = match layer {
             LayerConfig::Timeout(_) => {
                 has_timeout = true;
                 continue;
@@ -161,13 +159,13 @@ fn attempts(graph: &Graph<'_>, site: &CallSite, below: f64) -> Attempts {
                 // Copies are sent after a time, whether the call fails or not.
                 let after_time = hedge.delay != HedgeDelay::OnFailure;
                 (
-                    hedge_runs(hedge, layer.options),
+                    hedge_runs(hedge),
                     after_time || is_retried(hedge.hedge_on, has_timeout),
                 )
             }
             _ => match retry(layer) {
                 Some(retry) => (
-                    retry_runs(retry, layer.options, graph.instances_called(site)),
+                    retry_runs(retry, graph.instances_called(site)),
                     is_retried(retry.retry_on, has_timeout),
                 ),
                 None => continue,

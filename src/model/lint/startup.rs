@@ -4,7 +4,7 @@ use super::graph::Graph;
 use super::rules;
 use super::warnings::Warnings;
 use crate::types::{StartupSteps, Step, Target};
-use policy::config::{Extended, LayerConfig};
+use policy::config::LayerConfig;
 
 /// Warns of services that stay down once all of them are.
 pub(super) fn cycle(graph: &Graph<'_>, out: &mut Warnings<'_>) {
@@ -59,8 +59,7 @@ fn startable(graph: &Graph<'_>) -> Vec<bool> {
 
 /// Whether all calls are answered that these steps always make.
 fn succeeds(graph: &Graph<'_>, steps: &[Step], answers: &[bool]) -> bool {
-    let is_fallback =
-        |layer: &Extended<LayerConfig>| matches!(layer.config, LayerConfig::Fallback(_));
+    let is_fallback = |layer: &LayerConfig| matches!(layer, LayerConfig::Fallback(_));
     steps.iter().all(|step| match step {
         Step::Call {
             target,

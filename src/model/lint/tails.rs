@@ -90,8 +90,8 @@ impl Tail {
                     let layers = graph.model.layers(*policy).iter();
                     layers.fold(
                         callees[graph.endpoint(*target)],
-                        |time, layer| match layer.config {
-                            LayerConfig::Timeout(span) => time.min(graph.span(span)),
+                        |time, layer| match layer {
+                            LayerConfig::Timeout(timeout) => time.min(graph.span(timeout.after)),
                             _ => time,
                         },
                     )

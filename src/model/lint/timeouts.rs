@@ -61,11 +61,11 @@ pub(super) fn never_fire(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     for policy in &graph.model.policies {
         let mut outside: Option<clock::Duration> = None;
         for (index, layer) in policy.config.layers.iter().enumerate() {
-            let LayerConfig::Timeout(Span::Constant(time)) = &layer.config else {
+            let Some(time) = layer.constant_timeout() else {
                 continue;
             };
             match outside {
-                Some(shorter) if shorter <= *time => out.warn(
+                Some(shorter) if shorter <= time => out.warn(
                     &rules::TIMEOUT_NEVER_FIRES,
                     &format!("policies.{}.{index}.timeout", policy.name),
                     format!(
@@ -74,8 +74,8 @@ pub(super) fn never_fire(graph: &Graph<'_>, out: &mut Warnings<'_>) {
                     format!("make it shorter than {shorter}, or remove it"),
                 ),
                 // The call goes on after it, until an inner timeout ends it.
-                _ if layer.options.detaches => outside = None,
-                _ => outside = Some(*time),
+                _ if layer.detaches() => outside = None,
+                _ => outside = Some(time),
             }
         }
     }
@@ -161,8 +161,7 @@ pub(super) fn late_fallbacks(graph: &Graph<'_>, flow: &Flow, out: &mut Warnings<
         let (Caller::Endpoint(endpoint), [fallback, _]) = (site.caller, graph.layers(site)) else {
             continue;
         };
-        let (LayerConfig::Fallback(_), Some(limit)) =
-            (&fallback.config, shortest_timeout(graph, site))
+        let (LayerConfig::Fallback(_), Some(limit)) = (fallback, shortest_timeout(graph, site))
         else {
             continue;
         };
@@ -202,12 +201,8 @@ pub(super) fn late_fallbacks(graph: &Graph<'_>, flow: &Flow, out: &mut Warnings<
 
 /// By endpoint: whether a deadline is propagated to it.
 pub(super) fn gets_deadline(graph: &Graph<'_>) -> Vec<bool> {
-    let has_deadline = |site: &&CallSite| {
-        graph
-            .layers(site)
-            .iter()
-            .any(|layer| layer.options.is_deadline)
-    };
+    let has_deadline =
+        |site: &&CallSite| graph.layers(site).iter().any(|layer| layer.is_deadline());
     let targets = graph
         .sites
         .iter()
@@ -270,20 +265,24 @@ fn shortest_timeout(graph: &Graph<'_>, site: &CallSite) -> Option<Limit> {
     let name = &graph.model.policies[site.policy?].name;
     let layers = graph.layers(site);
     let timeouts = layers.iter().enumerate().filter_map(|(index, layer)| {
-        let LayerConfig::Timeout(time) = &layer.config else {
+        let LayerConfig::Timeout(time) = layer else {
             return None;
         };
-        Some((graph.span(*time), matches!(time, Span::Sampled(_)), index))
+        Some((
+            graph.span(time.after),
+            matches!(time.after, Span::Sampled(_)),
+            index,
+        ))
     });
     let several = timeouts.clone().count() > 1;
     let (ns, sampled, index) = timeouts.min_by(|a, b| a.0.total_cmp(&b.0))?;
     let inside = layers[index + 1..].iter();
-    let copies = inside.filter_map(|layer| match &layer.config {
+    let copies = inside.filter_map(|layer| match layer {
         LayerConfig::Hedge(hedge) => Some(f64::from(hedge.attempts)),
         _ => None,
     });
     let copies = copies.fold(1.0, f64::max);
-    let key = if layers[index].options.is_deadline {
+    let key = if layers[index].is_deadline() {
         "deadline"
     } else {
         "timeout"
@@ -340,14 +339,14 @@ fn call_duration(graph: &Graph<'_>, site: &CallSite, below: Option<f64>) -> Call
     let (mut time, mut retries) = (below, None);
     for layer in graph.layers(site).iter().rev() {
         let each = time.unwrap_or(0.0);
-        if let LayerConfig::Timeout(span) = &layer.config {
-            let limit = graph.span(*span);
+        if let LayerConfig::Timeout(timeout) = layer {
+            let limit = graph.span(timeout.after);
             if !bounded || limit < each {
                 (time, retries, bounded) = (Some(limit), None, true);
             }
         } else if !bounded {
             continue;
-        } else if let LayerConfig::Hedge(hedge) = &layer.config
+        } else if let LayerConfig::Hedge(hedge) = layer
             && hedged_for(hedge, each) > each
         {
             (time, retries) = (Some(hedged_for(hedge, each)), None);
@@ -381,7 +380,7 @@ pub(super) fn pauses(retry: &RetryConfig) -> f64 {
         };
         growing *= 3.0;
         sum += match retry.jitter {
-            Jitter::None | Jitter::Full | Jitter::Equal => delay.min(max),
+            Jitter::None | Jitter::Full | Jitter::Equal | Jitter::UpToNext => delay.min(max),
             // At most 1.25 for constant and linear back-offs, and about 2.1 for exponential ones.
             Jitter::Polly => (delay * 2.1).min(max),
             Jitter::Decorrelated => (initial * growing).min(max),

@@ -120,7 +120,7 @@ impl TransactionStep {
         let policy = site.policy_in(model);
         let mut layers = policy.iter().flat_map(|policy| &policy.config.layers);
         if layers.any(|layer| {
-            matches!(&layer.config, LayerConfig::Hedge(hedge) if hedge.delay != HedgeDelay::OnFailure)
+            matches!(layer, LayerConfig::Hedge(hedge) if hedge.delay != HedgeDelay::OnFailure)
         }) {
             let message = format!("a hedge cannot speed up slow work at `{name}`: {reason}");
             let path = format!("{}.policy", site.path);

@@ -8,7 +8,7 @@ use super::warnings::Warnings;
 use crate::types::actions::{Action, actions, has_action};
 use crate::types::calls::{Caller, call_sites};
 use crate::types::{CacheContent, Step};
-use policy::config::{AdmissionLayer, Extended, HedgeDelay, LayerConfig, Span};
+use policy::config::{AdmissionLayer, HedgeDelay, LayerConfig, Span};
 use policy::{Outcome, OutcomeSet};
 use std::collections::BTreeSet;
 
@@ -78,10 +78,10 @@ fn without_zones(graph: &Graph<'_>, out: &mut Warnings<'_>) {
 }
 
 /// Warns of layers that only act on timeouts, without a timeout inside of them.
-fn without_timeout(layers: &[Extended<LayerConfig>], path: &str, out: &mut Warnings<'_>) {
+fn without_timeout(layers: &[LayerConfig], path: &str, out: &mut Warnings<'_>) {
     let only = OutcomeSet::NONE.with(Outcome::Timeout);
     for (index, layer) in layers.iter().enumerate() {
-        let (name, on) = match &layer.config {
+        let (name, on) = match layer {
             LayerConfig::Fallback(fallback) => ("fallback", fallback.on),
             LayerConfig::CircuitBreaker(breaker) => ("circuit_breaker", breaker.failure_on),
             LayerConfig::Hedge(hedge) if hedge.delay == HedgeDelay::OnFailure => {
@@ -93,12 +93,9 @@ fn without_timeout(layers: &[Extended<LayerConfig>], path: &str, out: &mut Warni
             },
         };
         // A custom layer may cause timeouts, too.
-        let has_timeout = layers[index + 1..].iter().any(|inner| {
-            matches!(
-                inner.config,
-                LayerConfig::Timeout(_) | LayerConfig::Custom(_)
-            )
-        });
+        let has_timeout = layers[index + 1..]
+            .iter()
+            .any(|inner| matches!(inner, LayerConfig::Timeout(_) | LayerConfig::Custom(_)));
         if on == only && !has_timeout {
             let path = format!("{path}.{index}.{name}");
             let message = format!(
@@ -110,14 +107,9 @@ fn without_timeout(layers: &[Extended<LayerConfig>], path: &str, out: &mut Warni
 }
 
 /// Warns of hedges that never send a second copy, because the call has timed out before.
-fn late_hedges(
-    graph: &Graph<'_>,
-    layers: &[Extended<LayerConfig>],
-    path: &str,
-    out: &mut Warnings<'_>,
-) {
+fn late_hedges(graph: &Graph<'_>, layers: &[LayerConfig], path: &str, out: &mut Warnings<'_>) {
     for (index, layer) in layers.iter().enumerate() {
-        let LayerConfig::Hedge(hedge) = &layer.config else {
+        let LayerConfig::Hedge(hedge) = layer else {
             continue;
         };
         let (HedgeDelay::After(delay), 2..) = (hedge.delay, hedge.attempts) else {
@@ -147,9 +139,11 @@ fn late_hedges(
 }
 
 /// The shortest constant timeout among these layers, in nanoseconds.
-fn shortest_timeout(graph: &Graph<'_>, layers: &[Extended<LayerConfig>]) -> f64 {
-    let times = layers.iter().filter_map(|layer| match &layer.config {
-        LayerConfig::Timeout(time @ Span::Constant(_)) => Some(graph.span(*time)),
+fn shortest_timeout(graph: &Graph<'_>, layers: &[LayerConfig]) -> f64 {
+    let times = layers.iter().filter_map(|layer| match layer {
+        LayerConfig::Timeout(timeout) if let Span::Constant(_) = timeout.after => {
+            Some(graph.span(timeout.after))
+        }
         _ => None,
     });
     times.fold(f64::INFINITY, f64::min)

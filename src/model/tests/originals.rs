@@ -45,7 +45,7 @@ impl Preset {
         let loaded = stormglass_model::read(&text, "model.yaml", &(), &[])
             .unwrap_or_else(|report| panic!("{}", report.render(100, false)));
         Self {
-            pipeline: Pipeline::extended(&loaded.model.policies[0].config, 1),
+            pipeline: Pipeline::new(&loaded.model.policies[0].config, 1),
             calls: BTreeMap::new(),
         }
     }

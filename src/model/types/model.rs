@@ -7,7 +7,7 @@ use super::{
     Workload, Zone,
 };
 use crate::syntax::sources::Sources;
-use policy::config::{Extended, LayerConfig};
+use policy::config::LayerConfig;
 
 /// A system, the load on it, and what goes wrong.
 #[derive(Clone, PartialEq, Debug)]
@@ -78,7 +78,7 @@ impl Model {
     }
 
     /// The layers of a call with this policy, outermost first.
-    pub(crate) fn layers(&self, policy: Option<PolicyId>) -> &[Extended<LayerConfig>] {
+    pub(crate) fn layers(&self, policy: Option<PolicyId>) -> &[LayerConfig] {
         policy.map_or(&[], |policy| &self.policies[policy].config.layers)
     }
 

@@ -10,7 +10,7 @@ use super::{
 };
 use crate::{BalancerOptions, DiscoveryPreset, EndpointKind, FailoverAgent, TransactionOptions};
 use clock::Duration;
-use policy::config::{CustomConfig, ExtendedPolicy};
+use policy::config::{CustomConfig, PolicyConfig};
 use policy::custom::balancer::CustomBalancerConfig;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -427,8 +427,8 @@ impl Model {
         calls
     }
 
-    pub(crate) fn fallback_call(&self, policy: &ExtendedPolicy) -> Option<&FallbackCall> {
-        let number = policy.layers.first()?.options.fallback_call?;
+    pub(crate) fn fallback_call(&self, policy: &PolicyConfig) -> Option<&FallbackCall> {
+        let number = policy.layers.first()?.fallback_call()?;
         self.options.fallback_calls.get(number as usize)
     }
 }

@@ -5,8 +5,8 @@ use super::{
 };
 use clock::Duration;
 use policy::config::{
-    AdmissionConfig, BalancerConfig, ConnectionConfig, DegradeConfig, Discipline, ExtendedOutlier,
-    ExtendedPolicy, LayerConfig, PriorityLevels, Role,
+    AdmissionConfig, BalancerConfig, ConnectionConfig, DegradeConfig, Discipline, LayerConfig,
+    OutlierConfig, PolicyConfig, PriorityLevels, Role,
 };
 
 /// A service: instances that serve endpoints.
@@ -46,7 +46,7 @@ pub struct Service {
     /// limit.
     pub max_per_instance: Option<u32>,
     /// When callers stop using a failing instance for a while; `None`: never.
-    pub outlier_ejection: Option<ExtendedOutlier>,
+    pub outlier_ejection: Option<OutlierConfig>,
     /// The limits that a request must pass before it is queued.
     pub admission: AdmissionConfig,
     /// When an overloaded instance skips its optional calls; `None`: never.
@@ -329,13 +329,13 @@ pub struct Policy {
     /// The name in the model.
     pub name: String,
     /// Its layers.
-    pub config: ExtendedPolicy,
+    pub config: PolicyConfig,
 }
 
 impl Policy {
     /// The most attempts of one call: nested retries and hedges multiply.
     pub fn max_attempts(&self) -> u64 {
-        let each = self.config.layers.iter().map(|layer| match &layer.config {
+        let each = self.config.layers.iter().map(|layer| match layer {
             LayerConfig::Retry(retry) => retry.attempts,
             LayerConfig::Hedge(copies) => copies.attempts,
             LayerConfig::Custom(custom) if let Role::Retry(retry) = &custom.role => retry.attempts,

@@ -53,8 +53,9 @@ fn layers(delay: &str) -> Vec<LayerConfig> {
             queue: 10,
             max_wait: None,
             scope: Scope::Service,
+            ..BulkheadConfig::default()
         }),
-        LayerConfig::Timeout(Span::Constant(ms(300))),
+        LayerConfig::timeout(ms(300)),
     ]
 }
 

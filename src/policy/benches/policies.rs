@@ -77,7 +77,10 @@ fn breaker_of(name: &str) -> BreakerConfig {
             failure_rate: 0.5,
             ..BreakerConfig::polly()
         },
-        "hystrix" => BreakerConfig::hystrix(),
+        "hystrix" => BreakerConfig {
+            library: None,
+            ..BreakerConfig::hystrix()
+        },
         _ => {
             let window = WINDOWS.into_iter().find(|(n, _)| *n == name);
             breaker(window.expect("a window's name").1)
@@ -387,6 +390,7 @@ const fn config_ratio(ttl: Duration) -> stormglass_policy::config::RetryBudget {
         ratio: 0.2,
         min_per_second: 10.0,
         ttl,
+        depositors: Depositors::Calls,
     }
 }
 
@@ -426,7 +430,7 @@ impl Sink for Counts {
 /// Without a buffer for the actions.
 #[divan::bench]
 fn pipeline_timeout_only_on_the_spot(bencher: Bencher<'_, '_>) {
-    let layers = vec![LayerConfig::Timeout(Span::Constant(ms(300)))];
+    let layers = vec![LayerConfig::timeout(ms(300))];
     let mut pipeline = Pipeline::new(&PolicyConfig { layers }, 3);
     let mut ticks = Ticks(0);
     let mut out = Counts([0; 2]);
@@ -442,7 +446,7 @@ fn pipeline_timeout_only_on_the_spot(bencher: Bencher<'_, '_>) {
 
 #[divan::bench]
 fn pipeline_timeout_only(bencher: Bencher<'_, '_>) {
-    run(bencher, vec![LayerConfig::Timeout(Span::Constant(ms(300)))]);
+    run(bencher, vec![LayerConfig::timeout(ms(300))]);
 }
 
 const BUDGETS: [(&str, Option<stormglass_policy::config::RetryBudget>); 6] = {
@@ -557,8 +561,9 @@ fn pipeline_five_layers(bencher: Bencher<'_, '_>, scope: Scope) {
             queue: 10,
             max_wait: None,
             scope,
+            ..BulkheadConfig::default()
         }),
-        LayerConfig::Timeout(Span::Constant(ms(300))),
+        LayerConfig::timeout(ms(300)),
     ];
     run(bencher, layers);
 }

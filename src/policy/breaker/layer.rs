@@ -1,8 +1,8 @@
 //! The breakers of a pipeline's layer, one for all or one for each target instance, and how many of
 //! them are open.
 
-use super::{BreakerState, CircuitBreaker, Permit, State};
-use crate::config::{BreakerConfig, Extended, LayerOptions};
+use super::{BreakerState, CircuitBreaker, Permit};
+use crate::config::BreakerConfig;
 use crate::driver::Env;
 use crate::frame::{Frame, Root};
 use crate::layer::Descend;
@@ -19,30 +19,13 @@ pub(crate) struct BreakerLayer {
 }
 
 impl BreakerLayer {
-    pub(crate) fn new(config: &BreakerConfig, options: LayerOptions, instances: u32) -> Self {
-        let config = *config;
-        let breaker = CircuitBreaker::extended(&Extended { config, options });
-        let breakers = Scoped::new(config.scope, instances, breaker);
+    pub(crate) fn new(config: &BreakerConfig, instances: u32) -> Self {
+        let breakers = Scoped::new(config.scope, instances, CircuitBreaker::new(config));
         Self {
             breakers,
             open: 0,
             half_open: 0,
         }
-    }
-
-    /// Continues from the state of breakers with the same settings.
-    pub(crate) fn take_over(&mut self, old: &Self) {
-        for (new, old) in self.breakers.iter_mut().zip(old.breakers.iter()) {
-            let mut state = old.state;
-            if let State::HalfOpen { admitted, ended } = &mut state {
-                // The probes in flight report to the old breaker.
-                *admitted = i64::from(ended.total).min(*admitted);
-            }
-            new.transition_to(old.since, state);
-            (new.window, new.due) = (old.window.clone(), old.due);
-            (new.current_open_for, new.is_tripped) = (old.current_open_for, old.is_tripped);
-        }
-        (self.open, self.half_open) = old.counts();
     }
 
     /// Closes all breakers.

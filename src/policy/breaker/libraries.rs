@@ -6,7 +6,7 @@
 //! A race in Hystrix can put the success that closes the breaker into a bucket of its own. That is not modelled.
 
 use super::{CircuitBreaker, Permit, State};
-use crate::config::{BreakerConfig, Counts, Extended, Judged, Library, Opens, Window as Calls};
+use crate::config::{BreakerConfig, BreakerLibrary, Counts, Judged, Opens, Window as Calls};
 use crate::outcome::OutcomeSet;
 use crate::rejected::Rejected;
 use crate::window::{Limits, Tally, Window};
@@ -25,10 +25,12 @@ pub(super) enum Counting {
 }
 
 impl Counting {
-    pub(super) fn of(Extended { config, options }: &Extended<BreakerConfig>) -> Self {
+    pub(super) fn of(config: &BreakerConfig) -> Self {
         match config.window {
-            Calls::Time { .. } if options.counts == Counts::Started => Self::Started,
-            Calls::Time { length, buckets } if options.library == Some(Library::Gobreaker) => {
+            Calls::Time { .. } if config.counts == Counts::Started => Self::Started,
+            Calls::Time { length, buckets }
+                if config.library == Some(BreakerLibrary::Gobreaker) =>
+            {
                 let interval = (buckets <= 1).then_some(length);
                 Self::Admitted { interval }
             }
@@ -49,27 +51,26 @@ impl Counting {
     }
 }
 
-pub(super) fn is_plain(breaker: &Extended<BreakerConfig>) -> bool {
-    let options = breaker.options;
-    matches!(options.library, None | Some(Library::Resilience4j))
-        && Counting::of(breaker) == Counting::Ended
-        && options.breaker.ignore_on == OutcomeSet::NONE
-        && options.breaker.failure_count.is_none()
+pub(super) fn is_plain(config: &BreakerConfig) -> bool {
+    matches!(config.library, None | Some(BreakerLibrary::Resilience4j))
+        && Counting::of(config) == Counting::Ended
+        && config.ignore_on == OutcomeSet::NONE
+        && config.failure_count.is_none()
 }
 
-pub(super) fn limits(Extended { config, options }: &Extended<BreakerConfig>) -> Limits {
+pub(super) fn limits(config: &BreakerConfig) -> Limits {
     let mut limits = Limits {
         failure_rate: config.failure_rate,
         most_failures: u32::MAX,
         slow_rate: config.slow_call.map(|slow| slow.rate),
-        opens: options.opens,
+        opens: config.opens,
     };
-    if let Some(count) = options.breaker.failure_count {
+    if let Some(count) = config.failure_count {
         limits.failure_rate = f64::INFINITY;
-        limits.most_failures = count.saturating_sub(u32::from(options.opens == Opens::At));
+        limits.most_failures = count.saturating_sub(u32::from(config.opens == Opens::At));
     }
     // Sentinel opens above its threshold, or if all calls are slow.
-    if options.library == Some(Library::AlibabaSentinel) {
+    if config.library == Some(BreakerLibrary::AlibabaSentinel) {
         limits.slow_rate = limits.slow_rate.map(|rate| rate.min(1f64.next_down()));
     }
     limits
@@ -78,8 +79,8 @@ pub(super) fn limits(Extended { config, options }: &Extended<BreakerConfig>) -> 
 impl CircuitBreaker {
     /// Hystrix and Sentinel read a clock of whole milliseconds.
     pub(super) fn own_time(&self, now: Instant) -> Instant {
-        match self.library {
-            Some(Library::Hystrix | Library::AlibabaSentinel) => {
+        match self.config.library {
+            Some(BreakerLibrary::Hystrix | BreakerLibrary::AlibabaSentinel) => {
                 Instant::from_nanos(now.as_nanos() / 1_000_000 * 1_000_000)
             }
             _ => now,
@@ -117,7 +118,7 @@ impl CircuitBreaker {
         let counts = self.counts(&permit);
         let Some(failed) = failed else {
             // In Resilience4j, a call from before half-open frees a place that it never had.
-            let is_any_call = counts && self.library == Some(Library::Resilience4j);
+            let is_any_call = counts && self.config.library == Some(BreakerLibrary::Resilience4j);
             if let State::HalfOpen { admitted, .. } = &mut self.state
                 && (permit.epoch == self.epoch || is_any_call)
             {
@@ -141,11 +142,11 @@ impl CircuitBreaker {
             };
             self.window.add(now, then, end);
         }
-        let needs_all_probes =
-            self.library == Some(Library::Gobreaker) || self.options.failure_count.is_some();
+        let needs_all_probes = self.config.library == Some(BreakerLibrary::Gobreaker)
+            || self.config.failure_count.is_some();
         match self.state {
             State::Closed if self.counting != Counting::Ended => {
-                let is_judged = is_bad || self.judged == Judged::EveryCall;
+                let is_judged = is_bad || self.config.judged == Judged::EveryCall;
                 if is_judged && self.window.is_bad(now, self.limits) {
                     self.open(now);
                 }
@@ -153,7 +154,7 @@ impl CircuitBreaker {
             State::HalfOpen { .. } if failed && needs_all_probes => self.reopen(now),
             // Any success closes Hystrix, also that of a call from before it opened.
             State::Open { .. } | State::HalfOpen { .. }
-                if !is_bad && self.library == Some(Library::Hystrix) =>
+                if !is_bad && self.config.library == Some(BreakerLibrary::Hystrix) =>
             {
                 self.close(now);
                 self.count(now, failed, slow);

@@ -9,9 +9,7 @@ mod layer;
 mod libraries;
 mod transitions;
 
-use crate::config::{
-    BreakerConfig, BreakerOptions, EndOfOpen, Extended, Judged, Late, Library, Released,
-};
+use crate::config::{BreakerConfig, Judged, Late, Released};
 use crate::outcome::{Outcome, OutcomeSet};
 use crate::rejected::Rejected;
 use crate::window::{Limits, Tally, Window};
@@ -31,19 +29,12 @@ use libraries::Counting;
 /// the time of an evaluation ([`Judged::Every`]) comes after that.
 #[derive(Clone, Debug)]
 pub struct CircuitBreaker {
+    config: BreakerConfig,
     limits: Limits,
     slow_from: Duration,
-    failure_on: OutcomeSet,
-    judged: Judged,
     counting: Counting,
-    library: Option<Library>,
-    options: BreakerOptions,
     /// Whether none of the rules in [`libraries`] applies.
     is_plain: bool,
-    late: Late,
-    released: Released,
-    end_of_open: EndOfOpen,
-    open_for: Duration,
     probes: u32,
     judged_by: u32,
     window: Window,
@@ -100,29 +91,16 @@ impl CircuitBreaker {
     /// Creates a closed breaker with an empty window. `config.scope` is ignored: it is for callers that keep
     /// several.
     pub fn new(config: &BreakerConfig) -> Self {
-        Self::extended(&(*config).into())
-    }
-
-    /// The same with options.
-    pub fn extended(extended: &Extended<BreakerConfig>) -> Self {
-        let Extended { config, options } = extended;
         let probes = config.half_open_calls.max(1);
-        let counting = Counting::of(extended);
+        let counting = Counting::of(config);
         let mut breaker = Self {
-            limits: libraries::limits(extended),
+            config: *config,
+            limits: libraries::limits(config),
             slow_from: config
                 .slow_call
                 .map_or(Duration::MAX, |slow| slow.longer_than),
-            failure_on: config.failure_on,
-            judged: config.judged,
             counting,
-            library: options.library,
-            options: options.breaker,
-            is_plain: libraries::is_plain(extended),
-            late: config.late,
-            released: config.released,
-            end_of_open: config.end_of_open,
-            open_for: config.open_for,
+            is_plain: libraries::is_plain(config),
             probes,
             judged_by: config.half_open_minimum.unwrap_or(probes).clamp(1, probes),
             window: counting.window(config),
@@ -182,9 +160,9 @@ impl CircuitBreaker {
 
     #[inline(always)]
     fn end(&mut self, now: Instant, permit: Permit, is_among: impl Fn(OutcomeSet) -> bool) {
-        let failed = is_among(self.failure_on);
+        let failed = is_among(self.config.failure_on);
         if !self.is_plain {
-            let is_ignored = is_among(self.options.ignore_on);
+            let is_ignored = is_among(self.config.ignore_on);
             return self.end_by_library(now, permit, (!is_ignored).then_some(failed));
         }
         self.advance(now);
@@ -196,8 +174,8 @@ impl CircuitBreaker {
 
     /// A call was given up, and its outcome is unknown: see [`Released`].
     pub fn release(&mut self, now: Instant, permit: Permit) {
-        match self.released {
-            _ if self.options.fails_when_released => {
+        match self.config.released {
+            Released::Fails => {
                 self.end(now, permit, |outcomes| outcomes.contains(Outcome::Timeout));
             }
             Released::GivesBack => self.end_by_library(now, permit, None),
@@ -240,7 +218,7 @@ impl CircuitBreaker {
 
     #[inline]
     fn counts(&self, permit: &Permit) -> bool {
-        permit.epoch == self.epoch || self.late == Late::Counts
+        permit.epoch == self.epoch || self.config.late == Late::Counts
     }
 
     // Inlined for the caller that is on the path of every call.
@@ -248,7 +226,7 @@ impl CircuitBreaker {
     fn count(&mut self, now: Instant, failed: bool, slow: bool) {
         match &mut self.state {
             State::Closed => {
-                let is_judged = match self.judged {
+                let is_judged = match self.config.judged {
                     Judged::EveryCall => true,
                     Judged::OnFailure => failed || slow,
                     Judged::Every(_) => false,
@@ -275,7 +253,7 @@ impl CircuitBreaker {
     /// Whether no probe is in flight. If late calls count, they may have taken the place of probes.
     #[cfg(test)]
     fn is_idle(&self) -> bool {
-        match (self.state, self.late) {
+        match (self.state, self.config.late) {
             (State::HalfOpen { admitted, ended }, Late::Ignored) => {
                 admitted == i64::from(ended.total)
             }

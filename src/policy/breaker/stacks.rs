@@ -328,6 +328,7 @@ fn small(which: usize, shape: (u32, u32, u32, bool), rate: f64) -> BreakerConfig
                 open_for: ns(60),
                 half_open_calls,
                 half_open_minimum: Some(minimum_calls),
+                library: None,
                 ..BreakerConfig::resilience4j()
             }
         }
@@ -350,6 +351,7 @@ fn small(which: usize, shape: (u32, u32, u32, bool), rate: f64) -> BreakerConfig
             minimum_calls,
             open_for: ns(50),
             judged: Judged::Every(ns(25)),
+            library: None,
             ..BreakerConfig::hystrix()
         },
     }

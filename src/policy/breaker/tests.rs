@@ -1,6 +1,7 @@
 //! Edge cases of the breaker.
 
 use super::*;
+use crate::config::EndOfOpen;
 use crate::config::{Scope, SlowCall, Window as WindowConfig};
 
 pub(super) fn config(window: WindowConfig) -> BreakerConfig {
@@ -343,7 +344,7 @@ fn a_bucket_too_long_for_the_clock_is_looked_at_in_finite_time() {
 #[test]
 fn opossum_counts_calls_that_start_and_remembers_them_when_it_closes() {
     let s = |n: u64| ns(n * 1_000_000_000);
-    let mut breaker = CircuitBreaker::extended(&BreakerConfig::opossum());
+    let mut breaker = CircuitBreaker::new(&BreakerConfig::opossum());
     let mut call = |at: u64, outcome| {
         let permit = breaker.admit(s(at));
         permit

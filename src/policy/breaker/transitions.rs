@@ -2,7 +2,7 @@
 
 use super::libraries::Counting;
 use super::{CircuitBreaker, NEVER, State};
-use crate::config::{EndOfOpen, Judged, Library};
+use crate::config::{BreakerLibrary, EndOfOpen, Judged};
 use crate::window::Tally;
 use clock::{Duration, Instant};
 
@@ -17,7 +17,7 @@ fn after(since: Instant, span: Duration) -> u64 {
 impl CircuitBreaker {
     /// A new breaker is closed. Hystrix creates its own only for the first call.
     pub(super) fn start(&mut self) {
-        if self.library == Some(Library::Hystrix) {
+        if self.config.library == Some(BreakerLibrary::Hystrix) {
             self.since = Instant::NEVER;
         } else {
             self.due = self.due_when_closed(Instant::ZERO);
@@ -27,21 +27,21 @@ impl CircuitBreaker {
     /// Opens a closed breaker.
     #[cold]
     pub(super) fn open(&mut self, now: Instant) {
-        self.open_during(now, self.open_for);
+        self.open_during(now, self.config.open_for);
     }
 
     /// Opens a half-open breaker. Hystrix allows a probe in each open time, however long the last one took.
     #[cold]
     pub(super) fn reopen(&mut self, now: Instant) {
         let mut span = self.current_open_for;
-        if let Some(factor) = self.options.open_factor {
+        if let Some(factor) = self.config.open_factor {
             span = span.mul_f64(factor);
-            if self.library == Some(Library::Resilience4j) {
-                span = Duration::from_millis(span.as_nanos() / 1_000_000).max(self.open_for);
+            if self.config.library == Some(BreakerLibrary::Resilience4j) {
+                span = Duration::from_millis(span.as_nanos() / 1_000_000).max(self.config.open_for);
             }
         }
-        match self.library {
-            Some(Library::Hystrix) if self.options.max_half_open.is_none() => {
+        match self.config.library {
+            Some(BreakerLibrary::Hystrix) if self.config.max_half_open.is_none() => {
                 self.open_during(self.since, span);
             }
             _ => self.open_during(now, span),
@@ -49,15 +49,15 @@ impl CircuitBreaker {
     }
 
     fn open_during(&mut self, now: Instant, span: Duration) {
-        self.current_open_for = self.options.max_open_for.map_or(span, |max| span.min(max));
-        let ends = now
-            .checked_add(self.current_open_for)
-            .and_then(|end| match self.end_of_open {
-                EndOfOpen::At => Some(end),
-                EndOfOpen::After => end.checked_add(Duration::from_nanos(1)),
-            });
+        self.current_open_for = self.config.max_open_for.map_or(span, |max| span.min(max));
+        let ends =
+            now.checked_add(self.current_open_for)
+                .and_then(|end| match self.config.end_of_open {
+                    EndOfOpen::At => Some(end),
+                    EndOfOpen::After => end.checked_add(Duration::from_nanos(1)),
+                });
         self.transition_to(now, State::Open { ends });
-        if let Some(ends) = ends.filter(|_| self.options.automatic_half_open) {
+        if let Some(ends) = ends.filter(|_| self.config.automatic_half_open) {
             self.due = ends.as_nanos();
         }
     }
@@ -66,17 +66,19 @@ impl CircuitBreaker {
     pub(super) fn half_open(&mut self, now: Instant) {
         let (admitted, ended) = (0, Tally::default());
         self.transition_to(now, State::HalfOpen { admitted, ended });
-        self.due = match self.options.max_half_open {
+        self.due = match self.config.max_half_open {
             Some(limit) => after(now, limit.max(MIN_HALF_OPEN)),
-            None if self.library == Some(Library::Hystrix) => after(now, self.current_open_for),
+            None if self.config.library == Some(BreakerLibrary::Hystrix) => {
+                after(now, self.current_open_for)
+            }
             None => NEVER,
         };
     }
 
     #[cold]
     pub(super) fn close(&mut self, now: Instant) {
-        match self.library {
-            Some(Library::Hystrix | Library::Gobreaker) => self.window.restart(now),
+        match self.config.library {
+            Some(BreakerLibrary::Hystrix | BreakerLibrary::Gobreaker) => self.window.restart(now),
             _ if self.counting == Counting::Started => {}
             _ => self.window.clear(),
         }
@@ -106,8 +108,8 @@ impl CircuitBreaker {
                 (State::Closed, Counting::Admitted { interval: Some(_) }) => self.close(now),
                 (State::Closed, _) => self.evaluate_until(now),
                 (State::Open { .. }, _) => self.half_open(self.since + self.current_open_for),
-                _ if self.options.max_half_open.is_some() => {
-                    if self.options.closes_after_max_half_open {
+                _ if self.config.max_half_open.is_some() => {
+                    if self.config.closes_after_max_half_open {
                         self.close(just_before);
                     } else {
                         self.reopen(just_before);
@@ -127,7 +129,9 @@ impl CircuitBreaker {
     fn evaluate_until(&mut self, now: Instant) {
         let mut at = self.due;
         self.due = self.due_when_closed(now);
-        if let (Some(Library::Hystrix), Judged::Every(span)) = (self.library, self.judged) {
+        if let (Some(BreakerLibrary::Hystrix), Judged::Every(span)) =
+            (self.config.library, self.config.judged)
+        {
             let before_last = self.due.saturating_sub(span.as_nanos() + 1).max(at - 1);
             self.is_tripped = (self.window).is_bad(Instant::from_nanos(before_last), self.limits);
             return;
@@ -144,7 +148,7 @@ impl CircuitBreaker {
 
     /// The first time after `now` at which a closed breaker is evaluated or forgets its counts.
     fn due_when_closed(&self, now: Instant) -> u64 {
-        match (self.counting, self.judged) {
+        match (self.counting, self.config.judged) {
             (
                 Counting::Admitted {
                     interval: Some(interval),
@@ -152,8 +156,8 @@ impl CircuitBreaker {
                 _,
             ) => after(self.since, interval),
             (_, Judged::Every(span)) => {
-                let origin = match self.library {
-                    Some(Library::Hystrix) => self.since.as_nanos(),
+                let origin = match self.config.library {
+                    Some(BreakerLibrary::Hystrix) => self.since.as_nanos(),
                     _ => 0,
                 };
                 let span = span.as_nanos().max(1);

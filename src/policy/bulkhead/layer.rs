@@ -2,7 +2,7 @@
 
 use super::connection_pool::PoolLimits;
 use super::{Bulkhead, BulkheadAdmission, BulkheadCounts, BulkheadTicket, Left};
-use crate::config::{BulkheadConfig, LayerOptions, Scope};
+use crate::config::{BulkheadConfig, Scope};
 use crate::driver::{Action, Env, Sink, TimerId, Token};
 use crate::frame::{Frame, Root};
 use crate::layer::{Descend, Fired};
@@ -30,14 +30,14 @@ pub(crate) struct BulkheadLayer {
 }
 
 impl BulkheadLayer {
-    pub(crate) fn new(config: &BulkheadConfig, options: LayerOptions, instances: u32) -> Self {
+    pub(crate) fn new(config: &BulkheadConfig, instances: u32) -> Self {
         // A maximum wait of zero means no queue: it could only refuse a moment later.
         let queue = if config.max_wait == Some(Duration::ZERO) {
             0
         } else {
             config.queue
         };
-        let pool = options.is_connection_pool.then_some(PoolLimits {
+        let pool = config.is_connection_pool.then_some(PoolLimits {
             connections: config.max_concurrent,
             pending: queue,
         });

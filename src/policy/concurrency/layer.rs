@@ -26,13 +26,6 @@ impl ConcurrencyLayer {
         }
     }
 
-    /// Continues from what limits with the same settings have learned.
-    pub(crate) fn take_over(&mut self, old: &Self) {
-        for (new, old) in self.limits.iter_mut().zip(old.limits.iter()) {
-            *new = old.clone().holding(new.in_flight());
-        }
-    }
-
     /// The current limit; the mean, if there is one for each target instance.
     pub(crate) fn limit(&self) -> f64 {
         let limits = self.limits.iter().map(|limit| f64::from(limit.limit()));
@@ -95,7 +88,7 @@ impl ConcurrencyLayer {
 
 #[cfg(test)]
 mod tests {
-    use crate::config::{ConcurrencyAlgorithm, ConcurrencyConfig, LayerConfig, Scope, Span};
+    use crate::config::{ConcurrencyAlgorithm, ConcurrencyConfig, LayerConfig, Scope};
     use crate::{Action, Actions, Env, Frame, Outcome, Pipeline};
     use clock::{Duration, Instant};
 
@@ -129,7 +122,7 @@ mod tests {
         })
     }
 
-    const TIMEOUT: LayerConfig = LayerConfig::Timeout(Span::Constant(Duration::from_secs(1)));
+    const TIMEOUT: LayerConfig = LayerConfig::timeout(Duration::from_secs(1));
 
     struct Driver {
         pipeline: Pipeline,

@@ -1,6 +1,5 @@
 //! The configuration of load balancers and of outlier ejection.
 
-use super::Extended;
 use crate::outcome::{Outcome, OutcomeSet};
 use clock::Duration;
 
@@ -107,17 +106,8 @@ pub struct OutlierConfig {
     pub max_ejection: f64,
     /// Ejects by the spread of success rates; on by default.
     pub success_rate: Option<SuccessRate>,
-    /// Ejects from this share of failures on, 0..=1; off by default, as in Envoy. 0.85 is its threshold.
-    pub failure_percentage: Option<f64>,
-}
-
-/// Outlier ejection with its options.
-pub type ExtendedOutlier = Extended<OutlierConfig, OutlierOptions>;
-
-/// The options of outlier ejection; the defaults are Envoy's.
-#[derive(Clone, Copy, PartialEq, Debug)]
-#[non_exhaustive]
-pub struct OutlierOptions {
+    /// Ejects by the share of failures; off by default, as in Envoy.
+    pub failure_percentage: Option<FailurePercentage>,
     /// One instance may be ejected even where that passes `max_ejection`; `false`, as in Envoy since
     /// 1.28 (`always_eject_one_host`).
     pub always_eject_one: bool,
@@ -127,33 +117,8 @@ pub struct OutlierOptions {
     pub failure_on: OutcomeSet,
     /// Which rules apply where Envoy, gRPC and nginx differ.
     pub rules: EjectionRules,
-    /// With fewer instances that have enough requests, `failure_percentage` ejects none; 5.
-    pub failure_minimum_hosts: u32,
-    /// The requests in an interval from which `failure_percentage` judges an instance; 50.
-    pub failure_request_volume: u32,
     /// Whether [`OutlierDetector::check_passed`](crate::OutlierDetector::check_passed) ends an ejection; `true`.
     pub uneject_on_health_check: bool,
-}
-
-impl Default for OutlierOptions {
-    fn default() -> Self {
-        Self {
-            always_eject_one: false,
-            panic_threshold: 0.5,
-            failure_on: [
-                Outcome::Timeout,
-                Outcome::Rejected,
-                Outcome::Unavailable,
-                Outcome::Error,
-            ]
-            .into_iter()
-            .collect(),
-            rules: EjectionRules::Envoy,
-            failure_minimum_hosts: 5,
-            failure_request_volume: 50,
-            uneject_on_health_check: true,
-        }
-    }
 }
 
 /// Where Envoy, gRPC and nginx differ (`outlier_detection_impl.cc`, grpc-go's `outlierdetection/balancer.go`,
@@ -193,6 +158,28 @@ impl Default for SuccessRate {
     }
 }
 
+/// Ejects instances of whose requests too many fail.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct FailurePercentage {
+    /// The share of failures, 0..=1; 0.85.
+    pub threshold: f64,
+    /// The least number of instances with enough requests for an evaluation; 5.
+    pub minimum_hosts: u32,
+    /// Requests in an interval below which an instance is not judged; 50.
+    pub request_volume: u32,
+}
+
+impl FailurePercentage {
+    /// A threshold with the usual minimums.
+    pub fn at(threshold: f64) -> Self {
+        Self {
+            threshold,
+            minimum_hosts: 5,
+            request_volume: 50,
+        }
+    }
+}
+
 impl Default for OutlierConfig {
     fn default() -> Self {
         Self {
@@ -203,6 +190,16 @@ impl Default for OutlierConfig {
             max_ejection: 0.1,
             success_rate: Some(SuccessRate::default()),
             failure_percentage: None,
+            always_eject_one: false,
+            panic_threshold: 0.5,
+            failure_on: OutcomeSet::from_iter([
+                Outcome::Timeout,
+                Outcome::Rejected,
+                Outcome::Unavailable,
+                Outcome::Error,
+            ]),
+            rules: EjectionRules::Envoy,
+            uneject_on_health_check: true,
         }
     }
 }
@@ -210,45 +207,39 @@ impl Default for OutlierConfig {
 impl OutlierConfig {
     /// Istio with an empty `outlierDetection`: no success rates, and no panic, since
     /// `minHealthPercent` is 0 (`cluster_traffic_policy.go`).
-    pub fn istio() -> ExtendedOutlier {
-        let config = Self {
+    pub fn istio() -> Self {
+        Self {
             success_rate: None,
+            panic_threshold: 0.0,
             ..Self::default()
-        };
-        ExtendedOutlier::new(config, |options| options.panic_threshold = 0.0)
+        }
     }
 
     /// gRPC with an empty `successRateEjection` and `failurePercentageEjection` (gRFC A50): nothing is
     /// ejected between two intervals, any failure counts, and there is no panic.
-    pub fn grpc() -> ExtendedOutlier {
-        let config = Self {
+    pub fn grpc() -> Self {
+        Self {
             consecutive: None,
-            failure_percentage: Some(0.85),
+            failure_percentage: Some(FailurePercentage::at(0.85)),
+            panic_threshold: 0.0,
+            failure_on: Outcome::FAILURES.into_iter().collect(),
+            rules: EjectionRules::Grpc,
             ..Self::default()
-        };
-        ExtendedOutlier::new(config, |options| {
-            options.panic_threshold = 0.0;
-            options.failure_on = Outcome::FAILURES.into_iter().collect();
-            options.rules = EjectionRules::Grpc;
-        })
+        }
     }
 
     /// nginx's `upstream` with its defaults, `max_fails=1 fail_timeout=10s`.
-    pub fn nginx() -> ExtendedOutlier {
-        let config = Self {
+    pub fn nginx() -> Self {
+        Self {
             consecutive: Some(1),
             interval: Duration::from_secs(1),
             base_ejection_time: Duration::from_secs(10),
             max_ejection: 1.0,
             success_rate: None,
+            panic_threshold: 0.0,
+            failure_on: OutcomeSet::from_iter([Outcome::Timeout, Outcome::Unavailable]),
+            rules: EjectionRules::Nginx,
             ..Self::default()
-        };
-        ExtendedOutlier::new(config, |options| {
-            options.panic_threshold = 0.0;
-            options.failure_on = [Outcome::Timeout, Outcome::Unavailable]
-                .into_iter()
-                .collect();
-            options.rules = EjectionRules::Nginx;
-        })
+        }
     }
 }

@@ -1,6 +1,7 @@
 //! The configuration of limits on the rate or the number of calls.
 
 use super::Scope;
+use crate::outcome::{Outcome, OutcomeSet};
 use clock::Duration;
 
 /// Rate limiter.
@@ -16,6 +17,37 @@ pub struct RateLimitConfig {
     /// Also one state for each of so many keys (customers): a call counts for the key
     /// [`crate::Env::key`] modulo this. `None`: one for all.
     pub keys: Option<u32>,
+    /// The driver's distribution of the tokens that a call takes ([`Env::cost`](crate::Env::cost)); `None`: one token.
+    pub cost: Option<u32>,
+    /// The time in which the rate of a token bucket rises from a third to the whole after a pause.
+    pub warm_up: Option<Duration>,
+    /// The library whose algorithm takes the place of a token bucket.
+    pub library: Option<LimiterLibrary>,
+}
+
+impl Default for RateLimitConfig {
+    /// Resilience4j's.
+    fn default() -> Self {
+        Self {
+            algorithm: RateAlgorithm::Cycles {
+                limit: 50,
+                period: Duration::from_nanos(500),
+            },
+            max_wait: Duration::from_secs(5),
+            scope: Scope::Service,
+            keys: None,
+            cost: None,
+            warm_up: None,
+            library: None,
+        }
+    }
+}
+
+/// A library whose rate limiter has behaviour that no setting describes.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum LimiterLibrary {
+    /// The flow rules of Alibaba Sentinel 1.8.
+    AlibabaSentinel,
 }
 
 /// The algorithms of a rate limiter.
@@ -78,7 +110,7 @@ pub enum RateAlgorithm {
 /// Bulkhead: limits the number of concurrent calls.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct BulkheadConfig {
-    /// Calls at the same time, at least 1 (Resilience4j's default is 25).
+    /// Calls at the same time, at least 1.
     pub max_concurrent: u32,
     /// How many more may wait for a place; 0 refuses at once.
     pub queue: u32,
@@ -86,6 +118,22 @@ pub struct BulkheadConfig {
     pub max_wait: Option<Duration>,
     /// The scope of its state.
     pub scope: Scope,
+    /// Whether it is Envoy's pool of HTTP/1.1 connections. A call gets its instance first, and then waits for a
+    /// connection to that instance; only the two limits are shared. The scope has no effect.
+    pub is_connection_pool: bool,
+}
+
+impl Default for BulkheadConfig {
+    /// Resilience4j's: 25 calls, and no queue.
+    fn default() -> Self {
+        Self {
+            max_concurrent: 25,
+            queue: 0,
+            max_wait: None,
+            scope: Scope::Service,
+            is_connection_pool: false,
+        }
+    }
 }
 
 /// Limits concurrent calls, and adapts the limit to latency and losses.
@@ -218,6 +266,19 @@ pub struct ClientThrottleConfig {
     pub window: Duration,
     /// The scope of its state.
     pub scope: Scope,
+    /// The outcomes that do not count as accepted; `rejected` and `unavailable`.
+    pub failure_on: OutcomeSet,
+    /// The library whose edge cases apply.
+    pub library: Option<ThrottleLibrary>,
+}
+
+/// A library whose breaker is a client throttle, with behaviour that no setting describes.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum ThrottleLibrary {
+    /// go-zero 1.11.
+    GoZero,
+    /// Kratos 2.9 (aegis 0.2).
+    Kratos,
 }
 
 impl Default for ClientThrottleConfig {
@@ -226,6 +287,34 @@ impl Default for ClientThrottleConfig {
             k: 2.0,
             window: Duration::from_secs(120),
             scope: Scope::Service,
+            failure_on: OutcomeSet::from_iter([Outcome::Rejected, Outcome::Unavailable]),
+            library: None,
+        }
+    }
+}
+
+impl ClientThrottleConfig {
+    /// The breaker of go-zero. Its gRPC client also counts `RESOURCE_EXHAUSTED` as a failure
+    /// (`zrpc/internal/codes/accept.go`).
+    pub fn go_zero() -> Self {
+        Self {
+            k: 1.5,
+            window: Duration::from_secs(10),
+            scope: Scope::Service,
+            failure_on: Self::kratos().failure_on.with(Outcome::Rejected),
+            library: Some(ThrottleLibrary::GoZero),
+        }
+    }
+
+    /// The breaker of Kratos. It counts the statuses 500, 503 and 504, and its servers shed load with 429.
+    pub fn kratos() -> Self {
+        let failures = [Outcome::Timeout, Outcome::Unavailable, Outcome::Error];
+        Self {
+            k: 1.0 / 0.6,
+            window: Duration::from_secs(3),
+            scope: Scope::Service,
+            failure_on: failures.into_iter().collect(),
+            library: Some(ThrottleLibrary::Kratos),
         }
     }
 }

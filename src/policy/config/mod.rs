@@ -1,14 +1,11 @@
 //! The configuration of all policies: plain values with their units, ranges and defaults.
 //!
 //! Reading them from a file, and errors with a line and a column, are left to the reader of the file.
-//!
-//! Some layers have further settings, their options: see [`Extended`].
 
 mod admission;
 mod balancer;
 mod breaker;
 mod custom;
-mod extended;
 mod hedge;
 mod limit;
 mod queue;
@@ -19,23 +16,23 @@ pub use admission::{
     AdmissionConfig, AdmissionControlConfig, AdmissionLayer, DegradeConfig, PriorityConfig,
 };
 pub use balancer::{
-    BalancerConfig, ConnectionConfig, EjectionRules, ExtendedOutlier, OutlierConfig,
-    OutlierOptions, PriorityLevels, SuccessRate,
+    BalancerConfig, ConnectionConfig, EjectionRules, FailurePercentage, OutlierConfig,
+    PriorityLevels, SuccessRate,
 };
 pub use breaker::{
-    Alignment, BreakerConfig, BreakerOptions, Counts, EndOfOpen, Judged, Late, Opens, Released,
+    Alignment, BreakerConfig, BreakerLibrary, Counts, EndOfOpen, Judged, Late, Opens, Released,
     SlowCall, Window,
 };
 pub use custom::{CustomConfig, Role};
-pub use extended::{Extended, ExtendedPolicy, LayerOptions, Library};
 pub use hedge::{AllFailed, HedgeConfig, HedgeDelay};
 pub use limit::{
-    BulkheadConfig, ClientThrottleConfig, ConcurrencyAlgorithm, ConcurrencyConfig, RateAlgorithm,
-    RateLimitConfig,
+    BulkheadConfig, ClientThrottleConfig, ConcurrencyAlgorithm, ConcurrencyConfig, LimiterLibrary,
+    RateAlgorithm, RateLimitConfig, ThrottleLibrary,
 };
 pub use queue::{Codel, Discipline};
 pub use retry::{
-    AdaptiveRate, Backoff, ClampRange, Heed, Jitter, RetryBudget, RetryConfig, default_retry_on,
+    AdaptiveRate, Backoff, ClampRange, Depositors, Heed, Jitter, RetryBudget, RetryConfig,
+    RetryLibrary, default_retry_on,
 };
 
 use crate::outcome::{Outcome, OutcomeSet};
@@ -65,22 +62,18 @@ impl PolicyConfig {
     /// and so does the copy itself. `None` if there can be no such pipeline: with two hedges, or with more than
     /// [`Self::MOST_SLOTS`].
     pub fn slots(&self) -> Option<usize> {
-        slots(self.layers.iter())
-    }
-}
-
-fn slots<'a>(layers: impl DoubleEndedIterator<Item = &'a LayerConfig>) -> Option<usize> {
-    let (mut slots, mut is_hedged) = (0, false);
-    for layer in layers.rev() {
-        if let LayerConfig::Hedge(hedge) = layer {
-            if std::mem::replace(&mut is_hedged, true) {
-                return None;
+        let (mut slots, mut is_hedged) = (0, false);
+        for layer in self.layers.iter().rev() {
+            if let LayerConfig::Hedge(hedge) = layer {
+                if std::mem::replace(&mut is_hedged, true) {
+                    return None;
+                }
+                slots = hedge.copies() * (1 + slots);
             }
-            slots = hedge.copies() * (1 + slots);
+            slots += 1;
         }
-        slots += 1;
+        (slots <= Self::MOST_SLOTS).then_some(slots)
     }
-    (slots <= PolicyConfig::MOST_SLOTS).then_some(slots)
 }
 
 /// One layer of a pipeline.
@@ -103,9 +96,73 @@ pub enum LayerConfig {
     /// Refuses a share of the calls while the callee refuses many.
     ClientThrottle(ClientThrottleConfig),
     /// Gives up the inner call after a time.
-    Timeout(Span),
+    Timeout(TimeoutConfig),
     /// A custom layer.
     Custom(CustomConfig),
+}
+
+impl LayerConfig {
+    /// A timeout that cancels the call after a constant time.
+    pub const fn timeout(after: Duration) -> Self {
+        Self::Timeout(TimeoutConfig {
+            after: Span::Constant(after),
+            kind: TimeoutKind::Cancelling,
+        })
+    }
+
+    /// The time of a timeout that is always the same.
+    pub fn constant_timeout(&self) -> Option<Duration> {
+        match self {
+            Self::Timeout(timeout) if let Span::Constant(time) = timeout.after => Some(time),
+            _ => None,
+        }
+    }
+
+    /// Whether it is a timeout of the kind [`TimeoutKind::Deadline`].
+    pub fn is_deadline(&self) -> bool {
+        matches!(self, Self::Timeout(timeout) if timeout.kind == TimeoutKind::Deadline)
+    }
+
+    /// Whether it is a timeout of the kind [`TimeoutKind::Detaching`].
+    pub fn detaches(&self) -> bool {
+        matches!(self, Self::Timeout(timeout) if timeout.kind == TimeoutKind::Detaching)
+    }
+
+    /// The [`call`](FallbackConfig::call) of a fallback.
+    pub fn fallback_call(&self) -> Option<u32> {
+        match self {
+            Self::Fallback(fallback) => fallback.call,
+            _ => None,
+        }
+    }
+}
+
+/// How long a caller waits, and what becomes of the call after that.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct TimeoutConfig {
+    /// The time after which the caller gives up.
+    pub after: Span,
+    /// What becomes of the call.
+    pub kind: TimeoutKind,
+}
+
+impl From<Span> for TimeoutConfig {
+    fn from(after: Span) -> Self {
+        let kind = TimeoutKind::Cancelling;
+        Self { after, kind }
+    }
+}
+
+/// What becomes of a call that has timed out.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum TimeoutKind {
+    /// It is cancelled.
+    Cancelling,
+    /// It goes on, and keeps its permits until it ends. This needs a driver that calls
+    /// [`Pipeline::detach`](crate::Pipeline::detach); with others the call is cancelled.
+    Detaching,
+    /// It is cancelled, and the driver passes the time on to the callee.
+    Deadline,
 }
 
 /// Which failures a fallback replaces.
@@ -113,12 +170,16 @@ pub enum LayerConfig {
 pub struct FallbackConfig {
     /// The failures that become a degraded success; default all.
     pub on: OutcomeSet,
+    /// The driver's number of a call that fetches the substitute. The layer then passes the failure on, after
+    /// [`Sink::falls_back`](crate::Sink::falls_back).
+    pub call: Option<u32>,
 }
 
 impl Default for FallbackConfig {
     fn default() -> Self {
         Self {
             on: Outcome::FAILURES.into_iter().collect(),
+            call: None,
         }
     }
 }

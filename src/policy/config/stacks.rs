@@ -2,52 +2,41 @@
 //! only makes on request are included.
 
 use super::{
-    BreakerConfig, BulkheadConfig, Extended, ExtendedPolicy, LayerConfig, Library, RateAlgorithm,
-    RateLimitConfig, RetryConfig, Scope, Span,
+    BreakerConfig, BulkheadConfig, LayerConfig, PolicyConfig, RateLimitConfig, RetryConfig, Span,
+    TimeoutConfig, TimeoutKind,
 };
+use crate::outcome::{Outcome, OutcomeSet};
 use clock::Duration;
 
-fn timeout(seconds: u64) -> Extended<LayerConfig> {
-    LayerConfig::Timeout(Span::Constant(Duration::from_secs(seconds))).into()
+fn timeout(seconds: u64) -> LayerConfig {
+    LayerConfig::timeout(Duration::from_secs(seconds))
 }
 
-fn detaching_timeout(seconds: u64) -> Extended<LayerConfig> {
-    let mut layer = timeout(seconds);
-    layer.options.detaches = true;
-    layer
+fn detaching_timeout(seconds: u64) -> LayerConfig {
+    LayerConfig::Timeout(TimeoutConfig {
+        after: Span::Constant(Duration::from_secs(seconds)),
+        kind: TimeoutKind::Detaching,
+    })
 }
 
-fn bulkhead(max_concurrent: u32, queue: u32) -> Extended<LayerConfig> {
+fn bulkhead(max_concurrent: u32) -> LayerConfig {
     LayerConfig::Bulkhead(BulkheadConfig {
         max_concurrent,
-        queue,
-        max_wait: None,
-        scope: Scope::Service,
+        ..BulkheadConfig::default()
     })
-    .into()
 }
 
-impl ExtendedPolicy {
+impl PolicyConfig {
     /// Resilience4j's annotations, in the order in which its aspects wrap a method. Its time limiter completes a future,
     /// which does not stop the work behind that (`TimeLimiterImpl.java`).
     pub fn resilience4j() -> Self {
         Self {
             layers: vec![
-                Library::Resilience4j.with(LayerConfig::Retry(RetryConfig::resilience4j())),
-                Library::Resilience4j
-                    .with(LayerConfig::CircuitBreaker(BreakerConfig::resilience4j())),
-                LayerConfig::RateLimit(RateLimitConfig {
-                    algorithm: RateAlgorithm::Cycles {
-                        limit: 50,
-                        period: Duration::from_nanos(500),
-                    },
-                    max_wait: Duration::from_secs(5),
-                    scope: Scope::Service,
-                    keys: None,
-                })
-                .into(),
+                LayerConfig::Retry(RetryConfig::resilience4j()),
+                LayerConfig::CircuitBreaker(BreakerConfig::resilience4j()),
+                LayerConfig::RateLimit(RateLimitConfig::default()),
                 detaching_timeout(1),
-                bulkhead(25, 0),
+                bulkhead(25),
             ],
         }
     }
@@ -56,10 +45,10 @@ impl ExtendedPolicy {
     pub fn dotnet() -> Self {
         Self {
             layers: vec![
-                bulkhead(1000, 0),
+                bulkhead(1000),
                 timeout(30),
-                RetryConfig::dotnet().map(LayerConfig::Retry),
-                LayerConfig::CircuitBreaker(BreakerConfig::dotnet()).into(),
+                LayerConfig::Retry(RetryConfig::dotnet()),
+                LayerConfig::CircuitBreaker(BreakerConfig::dotnet()),
                 timeout(10),
             ],
         }
@@ -70,9 +59,9 @@ impl ExtendedPolicy {
     pub fn hystrix() -> Self {
         Self {
             layers: vec![
-                Library::Hystrix.with(LayerConfig::CircuitBreaker(BreakerConfig::hystrix())),
+                LayerConfig::CircuitBreaker(BreakerConfig::hystrix()),
                 detaching_timeout(1),
-                bulkhead(10, 0),
+                bulkhead(10),
             ],
         }
     }
@@ -83,8 +72,13 @@ impl ExtendedPolicy {
         Self {
             layers: vec![
                 timeout(15),
-                LayerConfig::Retry(RetryConfig::envoy()).into(),
-                bulkhead(1024, 1024),
+                LayerConfig::Retry(RetryConfig::envoy()),
+                LayerConfig::Bulkhead(BulkheadConfig {
+                    max_concurrent: 1024,
+                    queue: 1024,
+                    is_connection_pool: true,
+                    ..BulkheadConfig::default()
+                }),
             ],
         }
     }
@@ -92,21 +86,21 @@ impl ExtendedPolicy {
     /// An Istio route, which has no timeout and no limits.
     pub fn istio() -> Self {
         Self {
-            layers: vec![RetryConfig::istio_extended().map(LayerConfig::Retry)],
+            layers: vec![LayerConfig::Retry(RetryConfig::istio())],
         }
     }
 
     /// A Linkerd route with `retry.linkerd.io/http: 5xx`.
     pub fn linkerd() -> Self {
         Self {
-            layers: vec![LayerConfig::Retry(RetryConfig::linkerd()).into()],
+            layers: vec![LayerConfig::Retry(RetryConfig::linkerd())],
         }
     }
 
     /// nginx's `proxy_pass` to several servers: `proxy_read_timeout` is for each of them.
     pub fn nginx() -> Self {
         Self {
-            layers: vec![RetryConfig::nginx().map(LayerConfig::Retry), timeout(60)],
+            layers: vec![LayerConfig::Retry(RetryConfig::nginx()), timeout(60)],
         }
     }
 
@@ -115,11 +109,25 @@ impl ExtendedPolicy {
         let retry = RetryConfig {
             attempts: 2,
             backoff: super::Backoff::Constant(Duration::from_secs(1)),
-            retry_on: crate::OutcomeSet::REJECTED_BY_CALLEE,
+            retry_on: OutcomeSet::REJECTED_BY_CALLEE,
             ..RetryConfig::default()
         };
         Self {
-            layers: vec![LayerConfig::Retry(retry).into()],
+            layers: vec![LayerConfig::Retry(retry)],
+        }
+    }
+
+    /// Dubbo 3.3's cluster `failover`: two retries at other providers, after anything but an exception of the application.
+    pub fn dubbo() -> Self {
+        let failures = [Outcome::Timeout, Outcome::Rejected, Outcome::Unavailable];
+        // HAProxy's retry also goes to another instance, at once.
+        let retry = RetryConfig {
+            attempts: 3,
+            retry_on: failures.into_iter().collect(),
+            ..RetryConfig::haproxy()
+        };
+        Self {
+            layers: vec![LayerConfig::Retry(retry), timeout(1)],
         }
     }
 
@@ -127,7 +135,7 @@ impl ExtendedPolicy {
     pub fn opossum() -> Self {
         Self {
             layers: vec![
-                BreakerConfig::opossum().map(LayerConfig::CircuitBreaker),
+                LayerConfig::CircuitBreaker(BreakerConfig::opossum()),
                 detaching_timeout(10),
             ],
         }

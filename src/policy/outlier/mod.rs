@@ -13,9 +13,7 @@
 //! above the threshold.
 
 use crate::balance::Usable;
-use crate::config::{
-    EjectionRules, Extended, ExtendedOutlier, OutlierConfig, OutlierOptions, SuccessRate,
-};
+use crate::config::{EjectionRules, OutlierConfig, SuccessRate};
 use crate::outcome::Outcome;
 use clock::{Duration, Instant};
 
@@ -30,7 +28,6 @@ mod nginx;
 #[derive(Clone, Debug)]
 pub struct OutlierDetector {
     config: OutlierConfig,
-    options: OutlierOptions,
     /// Nanoseconds, at least 1.
     interval: u64,
     /// The time of the next evaluation; `None`: never.
@@ -70,15 +67,9 @@ struct Host {
 impl OutlierDetector {
     /// No instance is ejected yet. `instances` is the maximum number there will ever be.
     pub fn new(config: &OutlierConfig, instances: u32) -> Self {
-        Self::extended(&(*config).into(), instances)
-    }
-
-    /// The same with options.
-    pub fn extended(Extended { config, options }: &ExtendedOutlier, instances: u32) -> Self {
         let interval = config.interval.as_nanos().max(1);
         Self {
             config: *config,
-            options: *options,
             interval,
             next: Some(interval),
             hosts: vec![Host::default(); instances as usize].into_boxed_slice(),
@@ -103,8 +94,8 @@ impl OutlierDetector {
         };
         self.counted = true;
         host.total = host.total.saturating_add(1);
-        let failed = self.options.failure_on.covers(outcome, false);
-        if self.options.rules == EjectionRules::Nginx {
+        let failed = self.config.failure_on.covers(outcome, false);
+        if self.config.rules == EjectionRules::Nginx {
             return self.record_as_nginx(now, instance, failed);
         }
         if !failed {
@@ -124,7 +115,7 @@ impl OutlierDetector {
     /// An instance that is healthy has passed an active health check, which ends its ejection.
     pub fn check_passed(&mut self, now: Instant, instance: u32) {
         self.advance(now);
-        if self.options.uneject_on_health_check && self.is_ejected(instance) {
+        if self.config.uneject_on_health_check && self.is_ejected(instance) {
             let host = &mut self.hosts[instance as usize];
             (host.is_ejected, host.since, host.failures_in_row) = (false, now.as_nanos(), 0);
             self.ejected -= 1;
@@ -193,7 +184,7 @@ impl OutlierDetector {
     /// Envoy's panic: the share of healthy instances is below the threshold.
     #[inline]
     fn panics(&self, ejected: usize, of: usize) -> bool {
-        ((of - ejected) as f64) < self.options.panic_threshold * of as f64
+        ((of - ejected) as f64) < self.config.panic_threshold * of as f64
     }
 
     /// Catches up with the evaluations that are due until `now`.
@@ -211,7 +202,7 @@ impl OutlierDetector {
     #[cold]
     fn evaluate_up_to(&mut self, first: u64, now: u64) {
         let last = now - now % self.interval;
-        let grpc = self.options.rules == EjectionRules::Grpc;
+        let grpc = self.config.rules == EjectionRules::Grpc;
         if !grpc {
             self.uneject(first, first);
         }
@@ -244,7 +235,7 @@ impl OutlierDetector {
             if let Some(at) = self.may_return(host, first).filter(|&at| at <= last) {
                 let host = &mut self.hosts[instance];
                 host.is_ejected = false;
-                if self.options.rules != EjectionRules::Nginx {
+                if self.config.rules != EjectionRules::Nginx {
                     host.since = at;
                     host.failures_in_row = 0;
                 }
@@ -298,18 +289,18 @@ impl OutlierDetector {
                 }
             }
         }
-        if let Some(share) = self.config.failure_percentage {
-            self.rates_from(self.options.failure_request_volume, &mut rates);
-            if rates.len() >= self.options.failure_minimum_hosts as usize {
+        if let Some(rule) = self.config.failure_percentage {
+            self.rates_from(rule.request_volume, &mut rates);
+            if rates.len() >= rule.minimum_hosts as usize {
                 for &(instance, _) in &rates {
                     let Host {
                         total, succeeded, ..
                     } = self.hosts[instance as usize];
                     // A quotient of whole numbers is rounded correctly: 85 of 100 is 0.85.
                     let failed = f64::from(total - succeeded) / f64::from(total);
-                    let too_many = match self.options.rules {
-                        EjectionRules::Grpc => failed > share,
-                        EjectionRules::Envoy | EjectionRules::Nginx => failed >= share,
+                    let too_many = match self.config.rules {
+                        EjectionRules::Grpc => failed > rule.threshold,
+                        EjectionRules::Envoy | EjectionRules::Nginx => failed >= rule.threshold,
                     };
                     if too_many {
                         self.eject(instance, at);
@@ -338,12 +329,12 @@ impl OutlierDetector {
     /// Whether one more instance may be ejected.
     fn has_room(&self) -> bool {
         let share = |ejected: u32| f64::from(ejected) / f64::from(self.members);
-        let within = match self.options.rules {
+        let within = match self.config.rules {
             EjectionRules::Envoy => share(self.ejected + 1) <= self.config.max_ejection,
             EjectionRules::Grpc => share(self.ejected) < self.config.max_ejection,
             EjectionRules::Nginx => true,
         };
-        within || self.options.always_eject_one && self.ejected == 0
+        within || self.config.always_eject_one && self.ejected == 0
     }
 
     /// Ejects unless too many are already.
@@ -372,7 +363,7 @@ impl OutlierDetector {
 
     /// How long an ejection lasts.
     fn ejection_time(&self, multiplier: u32) -> Duration {
-        if self.options.rules == EjectionRules::Nginx {
+        if self.config.rules == EjectionRules::Nginx {
             return self.config.base_ejection_time;
         }
         self.config

@@ -12,7 +12,7 @@ impl OutlierDetector {
     /// A request is sent to `instance`. Only nginx's rules take notice.
     #[inline]
     pub fn sent(&mut self, now: Instant, instance: u32) {
-        if self.options.rules == EjectionRules::Nginx {
+        if self.config.rules == EjectionRules::Nginx {
             self.test(now, instance);
         }
     }

@@ -2,6 +2,7 @@
 //! whole history.
 
 use super::*;
+use crate::config::FailurePercentage;
 use proptest::prelude::*;
 
 const SECOND: u64 = 1_000_000_000;
@@ -31,14 +32,15 @@ fn load(detector: &mut OutlierDetector, now: Instant, instance: u32, total: u32,
 }
 
 /// Envoy's defaults, except that one of a few instances may be ejected, too.
-fn lenient() -> ExtendedOutlier {
-    ExtendedOutlier::new(OutlierConfig::default(), |options| {
-        options.always_eject_one = true
-    })
+fn lenient() -> OutlierConfig {
+    OutlierConfig {
+        always_eject_one: true,
+        ..OutlierConfig::default()
+    }
 }
 
 fn detector(instances: u32) -> OutlierDetector {
-    OutlierDetector::extended(&lenient(), instances)
+    OutlierDetector::new(&lenient(), instances)
 }
 
 #[test]
@@ -104,10 +106,11 @@ fn each_ejection_is_longer_up_to_the_maximum_and_health_shortens_it_again() {
 #[test]
 fn below_the_share_no_instance_is_ejected_unless_one_always_may_be() {
     for always_eject_one in [false, true] {
-        let config = ExtendedOutlier::new(OutlierConfig::default(), |options| {
-            options.always_eject_one = always_eject_one
-        });
-        let mut nine = OutlierDetector::extended(&config, 9);
+        let config = OutlierConfig {
+            always_eject_one,
+            ..OutlierConfig::default()
+        };
+        let mut nine = OutlierDetector::new(&config, 9);
         fail(&mut nine, s(1), 0);
         fail(&mut nine, s(1), 1);
         assert_eq!(nine.ejected(), u32::from(always_eject_one));
@@ -227,12 +230,12 @@ fn each_interval_is_judged_by_itself() {
 
 #[test]
 fn a_share_of_failures_ejects_from_its_threshold_on() {
-    let by_share = lenient().map(|preset| OutlierConfig {
+    let by_share = OutlierConfig {
         success_rate: None,
-        failure_percentage: Some(0.85),
+        failure_percentage: Some(FailurePercentage::at(0.85)),
         consecutive: None,
-        ..preset
-    });
+        ..lenient()
+    };
     for (hosts, volume, failed, ejected) in [
         (5, 100, 85, 1),
         (5, 100, 84, 0),
@@ -240,7 +243,7 @@ fn a_share_of_failures_ejects_from_its_threshold_on() {
         (5, 50, 43, 1),
         (5, 49, 49, 0),
     ] {
-        let mut detector = OutlierDetector::extended(&by_share, hosts);
+        let mut detector = OutlierDetector::new(&by_share, hosts);
         for instance in 0..hosts {
             let failed = if instance == 0 { failed } else { 0 };
             load(&mut detector, s(3), instance, volume, failed);
@@ -258,11 +261,11 @@ fn a_share_of_failures_ejects_from_its_threshold_on() {
 #[test]
 fn grpc_passes_the_maximum_by_one_and_its_share_of_failures_must_be_exceeded() {
     for (failed, ejected) in [(85, 0), (86, 2)] {
-        let config = OutlierConfig::grpc().map(|preset| OutlierConfig {
+        let config = OutlierConfig {
             success_rate: None,
-            ..preset
-        });
-        let mut detector = OutlierDetector::extended(&config, 15);
+            ..OutlierConfig::grpc()
+        };
+        let mut detector = OutlierDetector::new(&config, 15);
         for instance in 0..15 {
             let failed = if instance < 3 { failed } else { 0 };
             load(&mut detector, s(3), instance, 100, failed);
@@ -274,11 +277,11 @@ fn grpc_passes_the_maximum_by_one_and_its_share_of_failures_must_be_exceeded() {
 
 #[test]
 fn without_a_panic_threshold_no_instance_may_be_left() {
-    let config = OutlierConfig::istio().map(|preset| OutlierConfig {
+    let config = OutlierConfig {
         max_ejection: 1.0,
-        ..preset
-    });
-    let mut detector = OutlierDetector::extended(&config, 2);
+        ..OutlierConfig::istio()
+    };
+    let mut detector = OutlierDetector::new(&config, 2);
     fail(&mut detector, s(1), 0);
     fail(&mut detector, s(1), 1);
     assert_eq!(detector.usable(s(1)), Usable::Some(&[]));
@@ -295,7 +298,7 @@ fn an_unknown_instance_is_ignored() {
 
 /// A detector with a timer: it checks at every interval, one by one, and counts everything again.
 struct Plain {
-    config: ExtendedOutlier,
+    config: OutlierConfig,
     looked: u64,
     hosts: Vec<PlainHost>,
 }
@@ -361,11 +364,11 @@ impl Plain {
                 }
             }
         }
-        if let Some(share) = self.config.failure_percentage {
+        if let Some(rule) = self.config.failure_percentage {
             let rates = judged(&self.hosts, 50);
             if rates.len() >= 5 {
                 for (i, rate) in rates {
-                    if 100.0 - rate >= 100.0 * share {
+                    if 100.0 - rate >= 100.0 * rule.threshold {
                         self.eject(i, at);
                     }
                 }
@@ -396,7 +399,7 @@ impl Plain {
     fn eject(&mut self, instance: usize, at: u64) {
         let out = self.hosts.iter().filter(|h| h.ejected.is_some()).count();
         let percent = 100.0 * (out + 1) as f64 / self.hosts.len() as f64;
-        let spared = self.config.options.always_eject_one && out == 0;
+        let spared = self.config.always_eject_one && out == 0;
         if !spared && percent > self.config.max_ejection * 100.0 {
             return;
         }
@@ -443,11 +446,12 @@ proptest! {
                 minimum_hosts,
                 request_volume,
             }),
-            failure_percentage,
+            failure_percentage: failure_percentage.map(FailurePercentage::at),
+            always_eject_one,
+            panic_threshold,
+            ..OutlierConfig::default()
         };
-        let options = OutlierOptions { always_eject_one, panic_threshold, ..OutlierOptions::default() };
-        let config = Extended { config, options };
-        let mut detector = OutlierDetector::extended(&config, instances);
+        let mut detector = OutlierDetector::new(&config, instances);
         let hosts = vec![PlainHost::default(); instances as usize];
         let mut plain = Plain { config, looked: 0, hosts };
         let mut now = 0;
@@ -480,12 +484,12 @@ proptest! {
 
 /// `max_fails=3 fail_timeout=5s` for one of three instances.
 fn like_nginx() -> OutlierDetector {
-    let config = OutlierConfig::nginx().map(|preset| OutlierConfig {
+    let config = OutlierConfig {
         consecutive: Some(3),
         base_ejection_time: Duration::from_secs(5),
-        ..preset
-    });
-    OutlierDetector::extended(&config, 3)
+        ..OutlierConfig::nginx()
+    };
+    OutlierDetector::new(&config, 3)
 }
 
 fn ms(n: u64) -> Instant {

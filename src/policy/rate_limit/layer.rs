@@ -1,7 +1,7 @@
 //! The rate limit as a layer of a pipeline.
 
 use super::KeyedRateLimiter;
-use crate::config::{LayerOptions, RateAlgorithm, RateLimitConfig};
+use crate::config::{RateAlgorithm, RateLimitConfig};
 use crate::driver::{Action, Env, Sink, TimerId};
 use crate::frame::{Frame, Root};
 use crate::layer::{Descend, Fired};
@@ -28,12 +28,12 @@ pub(crate) struct RateLimitLayer {
 }
 
 impl RateLimitLayer {
-    pub(crate) fn new(config: &RateLimitConfig, options: LayerOptions, instances: u32) -> Self {
-        let initial_state = KeyedRateLimiter::of_layer(config, options);
+    pub(crate) fn new(config: &RateLimitConfig, instances: u32) -> Self {
+        let initial_state = KeyedRateLimiter::of_layer(config);
         Self {
             limiters: Scoped::new(config.scope, instances, initial_state),
             keys: config.keys,
-            cost: options.cost,
+            cost: config.cost,
             patience: config.patience(),
             refuses_late: matches!(config.algorithm, RateAlgorithm::Cycles { .. })
                 && !config.max_wait.is_zero(),

@@ -14,7 +14,7 @@ mod sliding_counter;
 mod sliding_log;
 mod warming_up;
 
-use crate::config::{LayerOptions, Library, RateAlgorithm, RateLimitConfig};
+use crate::config::{LimiterLibrary, RateAlgorithm, RateLimitConfig};
 use crate::rejected::Rejected;
 pub(crate) use cells::Cells;
 use cells::LeakyBucket;
@@ -153,14 +153,14 @@ impl KeyedRateLimiter {
         }
     }
 
-    /// The limiter of a layer, whose options may put another algorithm in the place of a token bucket.
-    fn of_layer(config: &RateLimitConfig, options: LayerOptions) -> Self {
+    /// The limiter of a layer, whose settings may put another algorithm in the place of a token bucket.
+    fn of_layer(config: &RateLimitConfig) -> Self {
         let mut limiter = Self::new(&config.algorithm, config.keys.unwrap_or(1));
         if let RateAlgorithm::TokenBucket { rate, .. } = config.algorithm {
-            if options.library == Some(Library::AlibabaSentinel) {
-                let rule = FlowRule::new(rate, !config.max_wait.is_zero(), options.warm_up);
+            if config.library == Some(LimiterLibrary::AlibabaSentinel) {
+                let rule = FlowRule::new(rate, !config.max_wait.is_zero(), config.warm_up);
                 limiter.lanes = Lanes::FlowRule(Pages::new(rule));
-            } else if let Some(warm_up) = options.warm_up {
+            } else if let Some(warm_up) = config.warm_up {
                 limiter.lanes = Lanes::WarmingUp(Pages::new(WarmingUp::new(rate, warm_up)));
             }
         }

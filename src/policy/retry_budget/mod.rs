@@ -12,14 +12,14 @@ mod grpc;
 mod ratio;
 mod tokens;
 
-use crate::config;
+use crate::config::{self, Depositors};
 use crate::outcome::Outcome;
 use aws::Aws;
 use clock::Instant;
 use envoy::Envoy;
 use failure_rate::FailureRate;
 use grpc::Grpc;
-use ratio::{Depositors, Ratio};
+use ratio::Ratio;
 use tokens::Tokens;
 
 /// Limits retries, or hedges, over many calls.
@@ -98,22 +98,13 @@ impl Drawn {
 impl RetryBudget {
     /// Creates a budget in its initial state: without deposits, with all tokens, and without calls.
     pub fn new(config: config::RetryBudget) -> Self {
-        Self::with_deposits(config, false)
-    }
-
-    /// The same, where only calls that succeed deposit in [`Ratio`](config::RetryBudget::Ratio) if `on_success`.
-    pub fn with_deposits(config: config::RetryBudget, on_success: bool) -> Self {
-        let depositors = if on_success {
-            Depositors::Successes
-        } else {
-            Depositors::Calls
-        };
         use config::RetryBudget as Config;
         Self(match config {
             Config::Ratio {
                 ratio,
                 min_per_second,
                 ttl,
+                depositors,
             } => Kind::Ratio(Ratio::new(depositors, ratio, min_per_second, ttl)),
             Config::Tokens {
                 capacity,

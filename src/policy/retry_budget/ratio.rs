@@ -1,6 +1,7 @@
 //! Finagle's `RetryBudget.scala` (and tower's `TpsBudget`): calls, or only those that succeed, make deposits,
 //! and retries withdraw them. Both expire after some time, and a reserve is always available.
 
+use crate::config::Depositors;
 use crate::slices::Slices;
 use clock::{Duration, Instant};
 
@@ -14,15 +15,6 @@ pub(super) struct Ratio {
     reserve: i64,
     /// Deposits minus withdrawals, over the last time-to-live.
     balance: Slices<i64>,
-}
-
-/// Which calls make deposits.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Depositors {
-    /// Each call when it starts.
-    Calls,
-    /// Successful calls, when they end.
-    Successes,
 }
 
 /// One retry in fixed point: sums are exact in any order, and hold the deposits of 5 × 10^11 calls.

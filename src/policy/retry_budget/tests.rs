@@ -10,6 +10,7 @@ fn ratio(ratio: f64, min_per_second: f64) -> RetryBudget {
         ratio,
         min_per_second,
         ttl,
+        depositors: Depositors::Calls,
     })
 }
 
@@ -36,14 +37,12 @@ fn five_calls_pay_for_one_retry_at_a_fifth() {
 
 #[test]
 fn where_only_successes_pay_an_outage_leaves_the_free_retries() {
-    let mut budget = RetryBudget::with_deposits(
-        config::RetryBudget::Ratio {
-            ratio: 0.2,
-            min_per_second: 1.0,
-            ttl: Duration::from_secs(10),
-        },
-        true,
-    );
+    let mut budget = RetryBudget::new(config::RetryBudget::Ratio {
+        ratio: 0.2,
+        min_per_second: 1.0,
+        ttl: Duration::from_secs(10),
+        depositors: Depositors::Successes,
+    });
     for _ in 0..100 {
         budget.call_started(at(0));
         budget.call_ended_at(at(0), Outcome::Error, Drawn::default());

@@ -64,7 +64,7 @@ struct Call {
 
 struct Driver {
     pipeline: Pipeline,
-    config: ExtendedPolicy,
+    config: PolicyConfig,
     now: Instant,
     random: Generator,
     calls: Vec<Call>,
@@ -72,9 +72,9 @@ struct Driver {
 }
 
 impl Driver {
-    fn new(config: ExtendedPolicy, seed: u64) -> Self {
+    fn new(config: PolicyConfig, seed: u64) -> Self {
         Self {
-            pipeline: Pipeline::extended(&config, INSTANCES),
+            pipeline: Pipeline::new(&config, INSTANCES),
             config,
             now: Instant::ZERO,
             random: Generator(seed | 1),
@@ -170,7 +170,7 @@ impl Driver {
         let mut outside = self.config.layers.iter().any(is_hedge);
         for layer in &self.config.layers {
             outside &= !is_hedge(layer);
-            let most = match &layer.config {
+            let most = match layer {
                 LayerConfig::Bulkhead(b) if b.scope == Scope::Service => b.max_concurrent,
                 LayerConfig::ConcurrencyLimit(ConcurrencyConfig {
                     algorithm: ConcurrencyAlgorithm::Fixed(limit),
@@ -199,7 +199,7 @@ impl Driver {
 
     /// The most copies of a call.
     fn copies(&self) -> usize {
-        let copies = self.config.layers.iter().map(|layer| match &layer.config {
+        let copies = self.config.layers.iter().map(|layer| match layer {
             LayerConfig::Hedge(hedge) => hedge.attempts as usize,
             _ => 1,
         });
@@ -306,14 +306,14 @@ proptest! {
     ) {
         let most: u64 = layers
             .iter()
-            .map(|layer| match &layer.config {
+            .map(|layer| match layer {
                 LayerConfig::Retry(retry) => u64::from(retry.attempts),
                 LayerConfig::Custom(_) => erratic::RUNS,
                 LayerConfig::Hedge(hedge) => u64::from(hedge.attempts),
                 _ => 1,
             })
             .product();
-        let mut driver = Driver::new(ExtendedPolicy { layers }, seed);
+        let mut driver = Driver::new(PolicyConfig { layers }, seed);
         for (step, n) in steps {
             match step {
                 0..=3 => driver.start(),

@@ -14,13 +14,13 @@ use std::ops::Range;
 const NUMBERS: usize = 256;
 
 /// Any layers, a hedge among them or not.
-pub(crate) fn layers() -> impl Strategy<Value = Vec<Extended<LayerConfig>>> {
+pub(crate) fn layers() -> impl Strategy<Value = Vec<LayerConfig>> {
     let numbers = proptest::collection::vec(any::<u64>(), NUMBERS);
     numbers.prop_map(|numbers| Choices(numbers.into_iter()).layers())
 }
 
-pub(super) fn is_hedge(layer: &Extended<LayerConfig>) -> bool {
-    matches!(layer.config, LayerConfig::Hedge(_))
+pub(super) fn is_hedge(layer: &LayerConfig) -> bool {
+    matches!(layer, LayerConfig::Hedge(_))
 }
 
 struct Choices(std::vec::IntoIter<u64>);
@@ -64,42 +64,30 @@ impl Choices {
         (0..length).map(|_| self.one(&Outcome::ALL)).collect()
     }
 
-    fn layers(&mut self) -> Vec<Extended<LayerConfig>> {
+    fn layers(&mut self) -> Vec<LayerConfig> {
         let length = self.int(0..6);
         let mut layers: Vec<_> = (0..length).map(|_| self.layer()).collect();
         if self.coin() {
             let at = self.int(0..length + 1) as usize;
             layers.insert(at, self.hedge());
         }
-        let with_options = |config| Extended {
-            config,
-            options: self.options(),
-        };
-        layers.into_iter().map(with_options).collect()
-    }
-
-    fn options(&mut self) -> LayerOptions {
-        LayerOptions {
-            deposit_on_success: self.coin(),
-            clamp: self.one(&[ClampRange::default(), ClampRange::ANY, ClampRange::AT_LEAST]),
-            repicks: self.int(0..3),
-            once_per_instance: self.coin(),
-            ..LayerOptions::default()
-        }
+        layers
     }
 
     fn layer(&mut self) -> LayerConfig {
         match self.int(0..10) {
-            0 => LayerConfig::Timeout(Span::Constant(self.span())),
-            1 => LayerConfig::Timeout(Span::Sampled(self.int(0..40))),
+            0 => LayerConfig::timeout(self.span()),
+            1 => LayerConfig::Timeout(Span::Sampled(self.int(0..40)).into()),
             2 => LayerConfig::Fallback(FallbackConfig {
                 on: self.outcomes(),
+                call: None,
             }),
             3 => LayerConfig::Bulkhead(BulkheadConfig {
                 max_concurrent: self.int(1..4),
                 queue: self.int(0..4),
                 max_wait: self.maybe(Self::span),
                 scope: self.scope(),
+                ..BulkheadConfig::default()
             }),
             4 => LayerConfig::ConcurrencyLimit(ConcurrencyConfig {
                 algorithm: self.concurrency(),
@@ -109,12 +97,14 @@ impl Choices {
                 k: self.float(0.5..4.0),
                 window: self.span(),
                 scope: self.scope(),
+                ..ClientThrottleConfig::default()
             }),
             6 => LayerConfig::RateLimit(RateLimitConfig {
                 algorithm: self.rate(),
                 max_wait: self.span(),
                 scope: self.scope(),
                 keys: self.maybe(|c| c.int(1..200)),
+                ..RateLimitConfig::default()
             }),
             7 => erratic::layer(self.scope()),
             8 => LayerConfig::CircuitBreaker(self.breaker()),
@@ -156,13 +146,19 @@ impl Choices {
             jitter: self.jitter(),
             retry_on: self.outcomes(),
             budget: self.budget(),
-            heed: self.one(&[Heed::Ignore, Heed::Replace, Heed::Clamp]),
+            heed: {
+                let range = self.one(&[ClampRange::NEAR, ClampRange::ANY, ClampRange::AT_LEAST]);
+                self.one(&[Heed::Ignore, Heed::Replace, Heed::Clamp(range)])
+            },
+            repicks: self.int(0..3),
+            once_per_instance: self.coin(),
             throttled_initial: self.maybe(Self::span),
             pause_when_exhausted: self.coin(),
             adaptive: (self.int(0..5) == 4).then(|| AdaptiveRate {
                 beta: self.float(0.0..1.0),
                 scale: self.float(0.0..1.0),
             }),
+            ..RetryConfig::default()
         }
     }
 
@@ -202,6 +198,7 @@ impl Choices {
                 ratio: self.float(0.0..1.0),
                 min_per_second: self.float(0.0..1e9),
                 ttl: self.span(),
+                depositors: self.one(&[Depositors::Calls, Depositors::Successes]),
             },
             2 => {
                 let refund = self.float(0.0..2.0);

@@ -10,8 +10,8 @@ mod turn;
 pub use turn::Turn;
 
 use crate::config::{
-    BreakerConfig, Extended, FallbackConfig, LayerConfig, LayerOptions, RetryBudget, RetryConfig,
-    Scope, Span,
+    BreakerConfig, Depositors, FallbackConfig, LayerConfig, RetryBudget, RetryConfig, Scope, Span,
+    TimeoutConfig, TimeoutKind,
 };
 use crate::driver::TimerId;
 use crate::frame::{Frame, Root};
@@ -52,7 +52,7 @@ impl Pipeline {
 }
 
 /// Whether a retry does nothing for a call whose first attempt succeeds, except to tell its budget.
-fn is_plain_retry(config: &RetryConfig, options: LayerOptions) -> bool {
+fn is_plain_retry(config: &RetryConfig) -> bool {
     let RetryConfig {
         attempts: _,
         backoff: _,
@@ -63,27 +63,12 @@ fn is_plain_retry(config: &RetryConfig, options: LayerOptions) -> bool {
         throttled_initial: _,
         pause_when_exhausted: _,
         adaptive,
-    } = config;
-    let LayerOptions {
-        deposit_on_success: _,
-        clamp: _,
-        cost: _,
-        is_connection_pool: _,
-        fallback_call: _,
-        is_deadline: _,
         repicks,
         once_per_instance: _,
         same_instance,
-        opens: _,
-        counts: _,
-        detaches: _,
         library: _,
-        jitters_up_to_next: _,
-        breaker: _,
-        warm_up: _,
-        throttle_on: _,
-    } = options;
-    adaptive.is_none() && repicks == 0 && !same_instance
+    } = config;
+    adaptive.is_none() && *repicks == 0 && !same_instance
 }
 
 /// Whether a circuit breaker needs nothing but to admit a call and to record its outcome.
@@ -103,6 +88,16 @@ fn is_plain_breaker(config: &BreakerConfig) -> bool {
         late: _,
         released: _,
         scope,
+        opens: _,
+        counts: _,
+        failure_count: _,
+        ignore_on: _,
+        open_factor: _,
+        max_open_for: _,
+        automatic_half_open: _,
+        max_half_open: _,
+        closes_after_max_half_open: _,
+        library: _,
     } = config;
     *scope == Scope::Service
 }
@@ -110,7 +105,7 @@ fn is_plain_breaker(config: &BreakerConfig) -> bool {
 impl Shortcut {
     /// `None` if these layers allow none. Their settings are taken apart without `..`, so that a new one does not
     /// compile before it is considered here.
-    pub(crate) fn of(layers: &[Extended<LayerConfig>]) -> Option<Self> {
+    pub(crate) fn of(layers: &[LayerConfig]) -> Option<Self> {
         let mut way = Self {
             timeout: ABSENT,
             outer_timeout: ABSENT,
@@ -118,35 +113,36 @@ impl Shortcut {
             breaker: ABSENT,
             starts: ABSENT,
             successes: ABSENT,
-            is_in_usual_order: layers.is_sorted_by_key(|layer| match layer.config {
+            is_in_usual_order: layers.is_sorted_by_key(|layer| match layer {
                 LayerConfig::Fallback(_) => 0,
                 LayerConfig::Retry(_) => 1,
                 LayerConfig::CircuitBreaker(_) => 2,
                 _ => 3,
             }),
         };
-        for (at, Extended { config, options }) in (0..=ABSENT).zip(layers) {
+        for (at, config) in (0..=ABSENT).zip(layers) {
             let position = match config {
-                LayerConfig::Fallback(FallbackConfig { on: _ })
-                    if options.fallback_call.is_none() =>
-                {
-                    continue;
-                }
-                LayerConfig::Timeout(Span::Constant(_))
-                    if way.outer_timeout == ABSENT && !options.detaches =>
-                {
+                LayerConfig::Fallback(FallbackConfig { on: _, call: None }) => continue,
+                LayerConfig::Timeout(TimeoutConfig {
+                    after: Span::Constant(_),
+                    kind: TimeoutKind::Cancelling | TimeoutKind::Deadline,
+                }) if way.outer_timeout == ABSENT => {
                     way.outer_timeout = std::mem::replace(&mut way.timeout, at);
                     continue;
                 }
                 LayerConfig::CircuitBreaker(breaker) if is_plain_breaker(breaker) => {
                     &mut way.breaker
                 }
-                LayerConfig::Retry(retry) if is_plain_retry(retry, *options) => {
+                LayerConfig::Retry(retry) if is_plain_retry(retry) => {
                     if let Some(budget) = retry.budget {
                         way.starts = at;
-                        if options.deposit_on_success
-                            || !matches!(budget, RetryBudget::Ratio { .. })
-                        {
+                        if !matches!(
+                            budget,
+                            RetryBudget::Ratio {
+                                depositors: Depositors::Calls,
+                                ..
+                            }
+                        ) {
                             way.successes = at;
                         }
                     }

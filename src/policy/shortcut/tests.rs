@@ -1,7 +1,7 @@
 //! A shortcut does what the layers would.
 
 use super::*;
-use crate::config::ExtendedPolicy;
+use crate::config::PolicyConfig;
 use crate::driver::{Action, CallEvent, Env, Sink};
 use crate::schedules::strategies;
 use clock::Duration;
@@ -32,21 +32,21 @@ impl Env for Fixed {
 /// So many timeouts, and of the random layers all with which the shortcut `is_wanted`; `places` says where each is
 /// tried, given its number and that of the layers so far.
 fn pipeline(
-    random: Vec<Extended<LayerConfig>>,
+    random: Vec<LayerConfig>,
     timeouts: usize,
     places: fn(usize, usize) -> Vec<usize>,
     is_wanted: fn(Shortcut) -> bool,
 ) -> Pipeline {
-    let mut layers = vec![LayerConfig::Timeout(Span::Constant(TIMEOUT)).into(); timeouts];
-    let of = |layers: &[Extended<_>]| {
-        Pipeline::extended(
-            &ExtendedPolicy {
+    let mut layers = vec![LayerConfig::timeout(TIMEOUT); timeouts];
+    let of = |layers: &[_]| {
+        Pipeline::new(
+            &PolicyConfig {
                 layers: layers.to_vec(),
             },
             3,
         )
     };
-    let is_timeout = |layer: &Extended<_>| matches!(layer.config, LayerConfig::Timeout(_));
+    let is_timeout = |layer: &LayerConfig| matches!(layer, LayerConfig::Timeout(_));
     for (number, layer) in random.into_iter().filter(|it| !is_timeout(it)).enumerate() {
         for at in places(number, layers.len()) {
             layers.insert(at, layer.clone());

@@ -2,7 +2,7 @@
 
 use super::number;
 use crate::adaptive::{AdaptiveRateLimiter, Cubic};
-use crate::config::{self, *};
+use crate::config::{self, Depositors, *};
 use crate::layer::Layer;
 use crate::{
     Action, Actions, Drawn, Env, Frame, Outcome, Pipeline, Pushback, RetryBudget, TimerId,
@@ -411,6 +411,7 @@ fn finagle_budget(case: &Value) {
             ratio: number(&step[0]),
             min_per_second: number(&given["min_per_sec"]),
             ttl: seconds(&given["ttl_s"]),
+            depositors: Depositors::Calls,
         });
         let calls = given["n"].as_u64().expect("a count");
         let retries = (0..calls)

@@ -142,7 +142,7 @@ pub(crate) fn falls_back(model: &Model, site: &CallSite) -> bool {
         .policy_in(model)
         .into_iter()
         .flat_map(|policy| &policy.config.layers);
-    layers.any(|layer| matches!(layer.config, LayerConfig::Fallback(_)))
+    layers.any(|layer| matches!(layer, LayerConfig::Fallback(_)))
 }
 
 #[cfg(test)]

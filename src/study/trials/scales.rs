@@ -4,7 +4,7 @@ use crate::measure::topology::{has_cache, steps};
 use clock::Duration;
 use model::{CacheContent, Discovery, Model, Service, ServiceId, Sharing, Source, Step, Warmup};
 use model::{balancer_cache, has_action, timeline};
-use policy::config::{LayerConfig, Span};
+use policy::config::LayerConfig;
 
 /// A run is measured for so many times its slowest job, so that most jobs which begin in it also end in it.
 pub(super) const JOBS_PER_RUN: f64 = 3.0;
@@ -178,12 +178,7 @@ fn filling(model: &Model) -> Option<f64> {
         && model.queues.is_empty()
         && model.orders.is_none()
         && !has_cache(model)
-        && !layers.any(|it| {
-            matches!(
-                it.config,
-                LayerConfig::RateLimit(_) | LayerConfig::Custom(_)
-            )
-        })
+        && !layers.any(|it| matches!(it, LayerConfig::RateLimit(_) | LayerConfig::Custom(_)))
         && !sources.any(|it| {
             matches!(
                 it,
@@ -241,7 +236,7 @@ fn reaction(service: &Service) -> f64 {
         it.interval.as_secs_f64() * f64::from(it.failures + 1)
     });
     let outliers = service.outlier_ejection.as_ref();
-    let outliers = outliers.map_or(0.0, |it| 2.0 * it.config.interval.as_secs_f64());
+    let outliers = outliers.map_or(0.0, |it| 2.0 * it.interval.as_secs_f64());
     (promotion(service) + noticing(&service.discovery) + probes).max(outliers)
 }
 
@@ -272,10 +267,7 @@ fn silence(service: &Service) -> f64 {
 /// The seconds of the longest timeout, up to a limit.
 fn timeout(model: &Model) -> f64 {
     let layers = model.policies.iter().flat_map(|it| &it.config.layers);
-    let times = layers.map(|layer| match layer.config {
-        LayerConfig::Timeout(Span::Constant(time)) => time.as_secs_f64(),
-        _ => 0.0,
-    });
+    let times = layers.filter_map(|layer| Some(layer.constant_timeout()?.as_secs_f64()));
     times.fold(0.0, f64::max).min(MAX_TIMEOUT)
 }
 

@@ -12,6 +12,7 @@ fn limit(algorithm: RateAlgorithm, max_wait: Duration) -> RateLimitConfig {
         max_wait,
         scope: Scope::Service,
         keys: None,
+        ..RateLimitConfig::default()
     }
 }
 

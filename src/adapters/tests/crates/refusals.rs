@@ -26,6 +26,7 @@ fn what_governor_cannot_do() {
         max_wait: Duration::ZERO,
         scope: Scope::Service,
         keys: None,
+        ..RateLimitConfig::default()
     };
     let keyed = RateLimitConfig {
         keys: Some(3),
@@ -136,6 +137,7 @@ fn what_retries_cannot_do() {
         ratio,
         min_per_second,
         ttl: Duration::from_millis(ttl),
+        depositors: Depositors::Calls,
     };
     let retry = || RetryConfig {
         backoff: doubling,

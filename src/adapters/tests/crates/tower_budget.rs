@@ -3,7 +3,7 @@
 use crate::driver::{attempts, custom, ms, run};
 use clock::Duration;
 use policy::Outcome;
-use policy::config::{LayerConfig, RetryBudget, RetryConfig, Role};
+use policy::config::{Depositors, LayerConfig, RetryBudget, RetryConfig, Role};
 use policy::custom::Setting;
 
 fn retry(ratio: f64, min_per_second: f64) -> RetryConfig {
@@ -13,6 +13,7 @@ fn retry(ratio: f64, min_per_second: f64) -> RetryConfig {
             ratio,
             min_per_second,
             ttl: Duration::from_secs(10),
+            depositors: Depositors::Calls,
         }),
         ..RetryConfig::default()
     }

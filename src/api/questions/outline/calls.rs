@@ -101,7 +101,7 @@ impl Controls<'_> {
             all.extend(self.written(&path, &own));
         }
         let layers = policy.iter().flat_map(|policy| &policy.config.layers);
-        let breaker = layers.rev().find_map(|layer| match &layer.config {
+        let breaker = layers.rev().find_map(|layer| match layer {
             LayerConfig::CircuitBreaker(breaker) => Some(breaker),
             _ => None,
         });
@@ -178,7 +178,7 @@ impl Controls<'_> {
             None => format!("calls.{call}"),
         };
         let layers = policy.iter().flat_map(|policy| &policy.config.layers);
-        let now = layers.rev().find_map(|it| value_in(&it.config, setting));
+        let now = layers.rev().find_map(|it| value_in(it, setting));
         let layer = policy.and_then(|policy| self.document.layer_of(&policy.name, setting));
         if now.is_some() && layer.is_none() {
             return None;

@@ -2,7 +2,7 @@
 //! `docs/presets.md` are read, and presets are what that page says that they are.
 
 use model::Policy;
-use policy::config::{BreakerConfig, Extended, LayerConfig};
+use policy::config::{BreakerConfig, LayerConfig};
 use serde_json::{Map, Value};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -121,9 +121,15 @@ fn presets_are_what_they_stand_for() {
 }
 
 /// Without the edge cases of a library, for which there are no keys.
-fn as_far_as_keys_say(mut layer: Extended<LayerConfig>) -> Extended<LayerConfig> {
-    layer.options.library = None;
-    layer.map(bounded)
+fn as_far_as_keys_say(mut layer: LayerConfig) -> LayerConfig {
+    match &mut layer {
+        LayerConfig::Retry(retry) => retry.library = None,
+        LayerConfig::CircuitBreaker(breaker) => breaker.library = None,
+        LayerConfig::RateLimit(limit) => limit.library = None,
+        LayerConfig::ClientThrottle(throttle) => throttle.library = None,
+        _ => {}
+    }
+    bounded(layer)
 }
 
 /// A minimum of probes above their number is their number.

@@ -6,7 +6,7 @@ use clock::Duration;
 use engine::{Bits, Keyed, stream_key};
 use model::{BalancerPreset, ConnectsTo, balancer_options};
 use model::{Discovery, Model, Reconnect, Service};
-use policy::config::{BalancerConfig, ConnectionConfig, ExtendedOutlier, PriorityLevels};
+use policy::config::{BalancerConfig, ConnectionConfig, OutlierConfig, PriorityLevels};
 use policy::custom::balancer::CustomBalancerConfig;
 use std::sync::Arc;
 
@@ -33,7 +33,7 @@ pub(crate) struct BalancingConfig {
     /// The instances of the first level, if that is not the caller's zone.
     pub(super) primaries: Option<u32>,
     pub(super) hash_keys: Option<u64>,
-    pub(super) ejection: Option<ExtendedOutlier>,
+    pub(super) ejection: Option<OutlierConfig>,
     pub(super) slow_start: Option<Duration>,
     pub(super) max_per_instance: Option<u32>,
     pub(super) shards: Option<Shards>,
@@ -132,7 +132,7 @@ impl BalancingConfig {
 /// That of the outlier ejection, or else that of the health checks.
 fn panic_threshold(service: &Service) -> f64 {
     match (service.outlier_ejection, &service.discovery) {
-        (Some(ejection), _) => ejection.options.panic_threshold,
+        (Some(ejection), _) => ejection.panic_threshold,
         (None, Discovery::HealthCheck(check)) => check.panic_threshold,
         (None, _) => 0.0,
     }

@@ -157,9 +157,9 @@ impl Peers {
             choice.priority.is_some() && matches!(self.balancer, Balancer::ZoneAware(_));
         let detector = choice.ejection.map(|mut config| {
             if has_levels {
-                config.options.panic_threshold = 0.0;
+                config.panic_threshold = 0.0;
             }
-            OutlierDetector::extended(&config, instances)
+            OutlierDetector::new(&config, instances)
         });
         self.has_levels = has_levels;
         self.hosts

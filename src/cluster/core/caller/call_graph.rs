@@ -10,14 +10,14 @@ use crate::facts::BulkheadFact;
 use engine::stream_key;
 use model::has_failover;
 use model::{Model, PolicyId, Target};
-use policy::config::ExtendedPolicy;
+use policy::config::PolicyConfig;
 use policy::{BulkheadCounts, Pipeline};
 use protocol::ordered_map::OrderedMap;
 use std::collections::BTreeMap;
 
 /// What is needed to find the channels and peers of an instance, and to create them again after a crash.
 pub(crate) struct CallGraph {
-    pub(super) policies: Vec<ExtendedPolicy>,
+    pub(super) policies: Vec<PolicyConfig>,
     /// For each shared layer: the channel that has its state, and its position there.
     pub(super) holders: Vec<(ChannelId, usize)>,
     pub(in crate::core) balancing: Vec<BalancingConfig>,
@@ -273,15 +273,15 @@ impl Core {
         peers: PeersId,
         edge: u32,
     ) -> Channel {
-        let config = policy.map_or(ExtendedPolicy::default(), |p| {
+        let config = policy.map_or(PolicyConfig::default(), |p| {
             self.call_graph.policies[p].clone()
         });
-        let pipeline = Pipeline::extended(&config, self.services[service].instances);
+        let pipeline = Pipeline::new(&config, self.services[service].instances);
         let timers = (0..pipeline.slots())
             .map(|slot| pipeline.is_constant_timeout(slot as u8))
             .map(|timeout| timeout.map(|timeout| self.engine.timer_class(timeout)));
         let timers: Box<[_]> = timers.collect();
-        let detaches = config.layers.iter().any(|layer| layer.options.detaches);
+        let detaches = config.layers.iter().any(|layer| layer.detaches());
         let (mode, shortcut) = if detaches {
             (CallMode::Pipeline, None)
         } else {
@@ -294,7 +294,7 @@ impl Core {
             timers,
             has_breakers: pipeline.breaker_state().is_some(),
             has_bulkheads: pipeline.bulkhead_counts().is_some(),
-            deadline_timers: policy::deadline_timers(&pipeline, &config).into(),
+            deadline_timers: pipeline.deadline_timers().into(),
             hedged: pipeline.is_hedged(),
             reported_breakers: (0, 0),
             reported_bulkheads: BulkheadCounts::default(),
@@ -336,7 +336,7 @@ impl Core {
             let service = self.peers[channel.peers].service as usize;
             if let Some(policy) = channel.policy {
                 let config = &self.call_graph.policies[policy as usize];
-                channel.pipeline = Pipeline::extended(config, self.services[service].instances);
+                channel.pipeline = Pipeline::new(config, self.services[service].instances);
             }
             if channel.reported_breakers != (0, 0) {
                 self.reporter

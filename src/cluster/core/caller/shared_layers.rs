@@ -47,7 +47,7 @@ impl Core {
             let policy = self.channels[id].policy.expect("it is of a policy") as usize;
             let layers = &self.call_graph.policies[policy].layers;
             for (position, layer) in layers.iter().enumerate() {
-                let identity = match layer.config {
+                let identity = match layer {
                     LayerConfig::Timeout(_) | LayerConfig::Fallback(_) => continue,
                     LayerConfig::Hedge(_) => (layer, position),
                     _ => (

@@ -30,7 +30,7 @@ impl Deadlines {
         let revised = model.revisions.iter().flat_map(|it| &it.policies);
         let mut layers = (model.policies.iter().chain(revised)).flat_map(|it| &it.config.layers);
         Self {
-            are_used: layers.any(|it| it.options.is_deadline) || super::context::are_read(model),
+            are_used: layers.any(|it| it.is_deadline()) || super::context::are_read(model),
             ..Self::default()
         }
     }

@@ -7,7 +7,7 @@ use super::generator;
 use clock::{Duration, Instant};
 use model::{Model, Policy, PolicyId, Step};
 use policy::Outcome;
-use policy::config::{Extended, ExtendedPolicy, FallbackConfig, HedgeConfig, LayerConfig};
+use policy::config::{FallbackConfig, HedgeConfig, LayerConfig, PolicyConfig};
 use proptest::prelude::*;
 use stormglass_cluster::{Counters, EdgeId, EndReason, Observer, Tick, World};
 
@@ -15,6 +15,7 @@ use stormglass_cluster::{Counters, EdgeId, EndReason, Observer, Tick, World};
 fn inert() -> LayerConfig {
     LayerConfig::Fallback(FallbackConfig {
         on: [Outcome::Aborted].into_iter().collect(),
+        call: None,
     })
 }
 
@@ -31,23 +32,17 @@ fn with_inert_layers(model: &Model) -> Model {
     let mut model = model.clone();
     for policy in &mut model.policies {
         let layers = &mut policy.config.layers;
-        if matches!(
-            layers[..],
-            [] | [Extended {
-                config: LayerConfig::Timeout(_),
-                ..
-            }]
-        ) {
-            layers.insert(0, inert().into());
-            layers.push(one_copy().into());
-            layers.push(inert().into());
+        if matches!(layers[..], [] | [LayerConfig::Timeout(_)]) {
+            layers.insert(0, inert());
+            layers.push(one_copy());
+            layers.push(inert());
         }
     }
     let bare = model.policies.len();
     model.policies.push(Policy {
         name: "inert".into(),
-        config: ExtendedPolicy {
-            layers: vec![inert().into()],
+        config: PolicyConfig {
+            layers: vec![inert()],
         },
     });
     for workload in &mut model.workloads {
@@ -69,7 +64,7 @@ fn made_plain(mut model: Model) -> Model {
     endpoints.for_each(|endpoint| without_transactions(&mut endpoint.steps));
     for policy in &mut model.policies {
         let layers = &mut policy.config.layers;
-        layers.retain(|layer| !matches!(layer.config, LayerConfig::Bulkhead(_)));
+        layers.retain(|layer| !matches!(layer, LayerConfig::Bulkhead(_)));
     }
     model
 }

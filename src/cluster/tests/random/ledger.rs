@@ -185,7 +185,7 @@ impl Ledger {
             detaches: (model.revisions.iter().flat_map(|it| &it.policies))
                 .chain(&model.policies)
                 .flat_map(|policy| &policy.config.layers)
-                .any(|layer| layer.options.detaches),
+                .any(|layer| layer.detaches()),
             orders: model.orders.as_ref().map(|orders| orders.workload),
             blamed: None,
             chains: Vec::new(),

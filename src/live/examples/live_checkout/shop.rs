@@ -7,7 +7,7 @@ use hyper::{Request, StatusCode, Uri};
 use hyper_util::client::legacy::{Client, connect::HttpConnector};
 use hyper_util::rt::TokioExecutor;
 use model::{Model, PolicyId, ServiceId};
-use policy::config::ExtendedPolicy;
+use policy::config::PolicyConfig;
 use policy::{Attempt, Outcome};
 use std::collections::BTreeMap;
 use std::future::Future;
@@ -100,11 +100,11 @@ impl Shop {
         let mut ways = self.ways.lock().unwrap_or_else(PoisonError::into_inner);
         let guarded = ways.entry(way).or_insert_with(|| {
             let (_, service, policy) = way;
-            let config = policy.map_or_else(ExtendedPolicy::default, |policy| {
+            let config = policy.map_or_else(PolicyConfig::default, |policy| {
                 self.model.policies[policy].config.clone()
             });
             let instances = self.addresses[service].len() as u32;
-            let layer = PolicyLayer::extended(config)
+            let layer = PolicyLayer::builder(config)
                 .instances(instances)
                 .build(Answers { instances })
                 .expect("checked: no timeout is drawn");

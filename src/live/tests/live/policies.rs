@@ -33,7 +33,7 @@ fn retry(attempts: u32, backoff_ms: u64) -> LayerConfig {
 }
 
 fn timeout_of(ms: u64) -> LayerConfig {
-    LayerConfig::Timeout(Span::Constant(Duration::from_millis(ms)))
+    LayerConfig::timeout(Duration::from_millis(ms))
 }
 
 fn bulkhead(queue: u32) -> LayerConfig {
@@ -42,6 +42,7 @@ fn bulkhead(queue: u32) -> LayerConfig {
         queue,
         max_wait: None,
         scope: Scope::Service,
+        ..BulkheadConfig::default()
     })
 }
 
@@ -323,7 +324,7 @@ async fn a_hedge_takes_the_first_success_and_drops_the_others() {
 
 #[test]
 fn unusable_configurations_are_refused_by_the_builder() {
-    let sampled = policy(vec![LayerConfig::Timeout(Span::Sampled(3))]);
+    let sampled = policy(vec![LayerConfig::Timeout(Span::Sampled(3).into())]);
     let build = |builder: stormglass_live::Builder| builder.build(Results).err();
     let builder = PolicyLayer::builder(sampled);
     assert_eq!(build(builder.clone()), Some(BuildError::NoSampler(3)));

@@ -10,8 +10,8 @@ use crate::syntax::problem::Span;
 use clock::Duration;
 use policy::OutcomeSet;
 use policy::config::{
-    Alignment, BreakerConfig, BreakerOptions, Counts, EndOfOpen, Extended, Judged, Late,
-    LayerConfig, Library, Opens, Released, Role, Scope, SlowCall, Window,
+    Alignment, BreakerConfig, BreakerLibrary, Counts, EndOfOpen, Judged, Late, LayerConfig, Opens,
+    Released, Role, Scope, SlowCall, Window,
 };
 
 record! {
@@ -91,27 +91,27 @@ record! {
     requires { "with" => "implementation" }
 }
 
-type BreakerPreset = Extended<BreakerConfig>;
+type BreakerPreset = BreakerConfig;
 
 words! {
     /// The library whose circuit breaker is imitated.
     "a preset": BreakerPreset {
         /// Resilience4j, with its defaults.
-        "resilience4j" => Library::Resilience4j.with(BreakerConfig::resilience4j()),
+        "resilience4j" => Self::resilience4j(),
         /// Polly 8, with its defaults.
-        "polly" => BreakerConfig::polly().into(),
+        "polly" => Self::polly(),
         /// .NET's standard resilience handler, with its defaults.
-        "dotnet" => BreakerConfig::dotnet().into(),
+        "dotnet" => Self::dotnet(),
         /// Hystrix, with its defaults.
-        "hystrix" => Library::Hystrix.with(BreakerConfig::hystrix()),
+        "hystrix" => Self::hystrix(),
         /// opossum, with its defaults.
-        "opossum" => BreakerConfig::opossum(),
+        "opossum" => Self::opossum(),
         /// cockatiel, as in the example of its documentation.
-        "cockatiel" => BreakerConfig::cockatiel().into(),
+        "cockatiel" => Self::cockatiel(),
         /// Alibaba Sentinel's rule for the share of errors, at 50 % and 10 s.
-        "alibaba_sentinel" => BreakerConfig::alibaba_sentinel(),
+        "alibaba_sentinel" => Self::alibaba_sentinel(),
         /// gobreaker, with its defaults.
-        "gobreaker" => BreakerConfig::gobreaker(),
+        "gobreaker" => Self::gobreaker(),
     }
 }
 
@@ -189,20 +189,19 @@ words! {
     }
 }
 
-/// How a call is counted if its caller cancels it; `None`: as a failure.
-pub(crate) struct ReleasedMode(Option<Released>);
+type ReleasedMode = Released;
 
 words! {
     /// How a call is counted if its caller cancels it.
     "a `released` mode": ReleasedMode {
         /// Not at all, and another trial call may take its place (Resilience4j).
-        "gives_back" => Self(Some(Released::GivesBack)),
+        "gives_back" => Self::GivesBack,
         /// As a success (Polly).
-        "succeeds" => Self(Some(Released::Succeeds)),
+        "succeeds" => Self::Succeeds,
         /// Not at all, but it opens a half-open breaker again (Hystrix).
-        "reopens" => Self(Some(Released::Reopens)),
+        "reopens" => Self::Reopens,
         /// As a call that has timed out (gobreaker, Alibaba Sentinel).
-        "fails" => Self(None),
+        "fails" => Self::Fails,
     }
 }
 
@@ -241,7 +240,7 @@ record! {
     }
 }
 
-/// The keys that are options, which an `implementation` does not get.
+/// The keys that only the built-in breaker has.
 const BUILT_IN_ONLY: [&str; 6] = [
     "failure_count",
     "open_factor",
@@ -258,11 +257,11 @@ const HYSTRIX_BUCKET: Duration = Duration::from_millis(500);
 pub(super) fn resolve_breaker(
     breaker: WithKeySpans<BreakerShape>,
     cx: &mut Reader<'_>,
-) -> Option<Extended<LayerConfig>> {
+) -> Option<LayerConfig> {
     let WithKeySpans { value: shape, keys } = breaker;
     let breaker = configure(&shape, cx)?;
     let Some(name) = &shape.implementation else {
-        return Some(breaker.map(LayerConfig::CircuitBreaker));
+        return Some(LayerConfig::CircuitBreaker(breaker));
     };
     if let Some((key, span)) = keys.iter().find(|(key, _)| BUILT_IN_ONLY.contains(&&**key)) {
         cx.problem(
@@ -274,23 +273,20 @@ pub(super) fn resolve_breaker(
     }
     // The usual window counts calls. An implementation that has none, and is given no window, opens
     // after 5 failures in a row, as failsafe does by default.
-    let mut roles = vec![Role::CircuitBreaker(breaker.config)];
+    let mut roles = vec![Role::CircuitBreaker(breaker)];
     if shape.window.is_none() && shape.preset.is_none() {
         roles.push(Role::CircuitBreaker(BreakerConfig {
             window: Window::Consecutive(5),
-            ..breaker.config
+            ..breaker
         }));
     }
-    resolve_custom(name, shape.with, roles, &keys, cx).map(Extended::from)
+    resolve_custom(name, shape.with, roles, &keys, cx)
 }
 
-fn configure(shape: &BreakerShape, cx: &mut Reader<'_>) -> Option<Extended<BreakerConfig>> {
-    let Extended {
-        mut config,
-        mut options,
-    } = shape.preset.as_deref().copied().unwrap_or_default();
+fn configure(shape: &BreakerShape, cx: &mut Reader<'_>) -> Option<BreakerConfig> {
+    let mut config = shape.preset.as_deref().copied().unwrap_or_default();
     if let Some(window) = &shape.window {
-        config.window = resolve_window(window, options.library, cx)?;
+        config.window = resolve_window(window, config.library, cx)?;
     }
     if let Some(slow) = &shape.slow_call {
         config.slow_call = slow.0.as_ref().map(|slow| SlowCall {
@@ -298,18 +294,20 @@ fn configure(shape: &BreakerShape, cx: &mut Reader<'_>) -> Option<Extended<Break
             rate: slow.rate.0,
         });
     }
-    apply_keys!(shape => config: failure_rate, minimum_calls, open_for, half_open_calls, failure_on);
-    apply_keys!(shape => config: end_of_open, alignment, late);
-    apply_keys!(shape => options: opens, counts);
-    if let Some(released) = &shape.released {
-        options.breaker.fails_when_released = released.0.is_none();
-        config.released = released.0.unwrap_or_default();
-    }
-    set_options(&mut options.breaker, shape);
+    apply_keys!(shape => config: failure_rate, minimum_calls, open_for, half_open_calls, failure_on, released);
+    apply_keys!(shape => config: end_of_open, alignment, late, opens, counts, ignore_on, automatic_half_open);
+    config.failure_count = shape.failure_count.plain();
+    config.open_factor = (shape.open_factor.as_ref().map(|it| it.0)).filter(|it| *it > 1.0);
+    config.max_open_for = shape.max_open_for.plain();
+    config.max_half_open = shape.max_half_open.plain();
+    config.closes_after_max_half_open = matches!(
+        shape.after_max_half_open.as_deref(),
+        Some(AfterHalfOpen::Closed)
+    );
     check_thresholds(&config, shape, cx);
     if let Some(after) = &shape.after_max_half_open
-        && options.breaker.closes_after_max_half_open
-        && options.breaker.max_half_open.is_none()
+        && config.closes_after_max_half_open
+        && config.max_half_open.is_none()
     {
         cx.problem(after.span, "`after_max_half_open` needs `max_half_open`")
             .help("say how long the breaker may be half-open, or remove this key");
@@ -326,19 +324,7 @@ fn configure(shape: &BreakerShape, cx: &mut Reader<'_>) -> Option<Extended<Break
         };
     }
     config.scope = *shape.scope;
-    Some(Extended { config, options })
-}
-
-fn set_options(options: &mut BreakerOptions, shape: &BreakerShape) {
-    apply_keys!(shape => options: ignore_on, automatic_half_open);
-    options.failure_count = shape.failure_count.plain();
-    options.open_factor = (shape.open_factor.as_ref().map(|it| it.0)).filter(|it| *it > 1.0);
-    options.max_open_for = shape.max_open_for.plain();
-    options.max_half_open = shape.max_half_open.plain();
-    options.closes_after_max_half_open = matches!(
-        shape.after_max_half_open.as_deref(),
-        Some(AfterHalfOpen::Closed)
-    );
+    Some(config)
 }
 
 /// Refuses thresholds that contradict each other, or of which none can be reached.
@@ -387,7 +373,7 @@ fn configure_half_open(config: &mut BreakerConfig, shape: &BreakerShape, cx: &mu
 
 fn resolve_window(
     window: &WindowShape,
-    library: Option<Library>,
+    library: Option<BreakerLibrary>,
     cx: &mut Reader<'_>,
 ) -> Option<Window> {
     if let Some(count) = &window.count {
@@ -398,10 +384,10 @@ fn resolve_window(
     }
     let time = window.time.as_ref()?;
     let buckets = window.buckets.plain().unwrap_or(match library {
-        Some(Library::Hystrix) => {
+        Some(BreakerLibrary::Hystrix) => {
             (time.0.as_nanos() / HYSTRIX_BUCKET.as_nanos()).clamp(1, 1000) as u32
         }
-        Some(Library::AlibabaSentinel | Library::Gobreaker) => 1,
+        Some(BreakerLibrary::AlibabaSentinel | BreakerLibrary::Gobreaker) => 1,
         _ => 10,
     });
     if time.0.as_nanos() < u64::from(buckets) {

@@ -3,17 +3,17 @@
 use crate::language::defs::Defs;
 use crate::language::quantity::{Count, Number, PositiveDuration, PositiveNumber, Rate, Ratio};
 use crate::language::reader::{Reader, Value};
-use crate::language::shape::{choice, record};
+use crate::language::shape::{record, words};
 use crate::syntax::tree::Node;
 use clock::Duration;
-use policy::config::RetryBudget;
+use policy::config::{Depositors, RetryBudget};
 use serde_json::{Value as Json, json};
 
 /// How long a call counts for a retry budget (Finagle).
-const DEPOSIT_TTL: Duration = Duration::from_secs(10);
+pub(super) const DEPOSIT_TTL: Duration = Duration::from_secs(10);
 
 /// How many retries a second are always allowed (Finagle).
-const FREE_RETRIES: f64 = 10.0;
+pub(super) const FREE_RETRIES: f64 = 10.0;
 
 record! {
     /// Limits the retries of all calls together: one of `ratio`, `tokens`, `grpc`, `aws`, `envoy` and
@@ -50,14 +50,15 @@ record! {
     requires { "counts" => "ratio", "min_per_second" => "ratio", "ttl" => "ratio", "window" => "failure_rate" }
 }
 
-choice! {
+type BudgetDeposit = Depositors;
+
+words! {
     /// Which calls count for a budget's `ratio`.
-    #[derive(Clone, Copy, PartialEq, Eq)]
     "a `counts` mode": BudgetDeposit {
         /// Every call, when it starts.
-        "calls" => Calls,
+        "calls" => Self::Calls,
         /// Only those that succeed (Finagle, tower): in an outage only `min_per_second` is left.
-        "successes" => Successes,
+        "successes" => Self::Successes,
     }
 }
 
@@ -185,11 +186,10 @@ pub(super) fn resolve_budget(budget: &BudgetShape, cx: &mut Reader<'_>) -> Optio
         ratio,
         min_per_second,
         ttl,
+        depositors: budget
+            .counts
+            .as_deref()
+            .copied()
+            .unwrap_or(Depositors::Calls),
     })
-}
-
-/// Whether only calls that succeed earn retries.
-pub(super) fn is_earned_by_successes(budget: Option<&BudgetShape>) -> bool {
-    let counts = budget.and_then(|budget| budget.counts.as_ref());
-    counts.is_some_and(|counts| counts.value == BudgetDeposit::Successes)
 }

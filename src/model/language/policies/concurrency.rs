@@ -6,11 +6,8 @@ use crate::language::quantity::{
 use crate::language::reader::List;
 use crate::language::reader::{OptionalKey, Reader, Spanned};
 use crate::language::shape::{choice, record, words};
-use clock::Duration;
-use policy::config::{
-    ClientThrottleConfig, ConcurrencyAlgorithm, ConcurrencyConfig, Extended, Library, Scope,
-};
-use policy::{Outcome, OutcomeSet};
+use policy::OutcomeSet;
+use policy::config::{ClientThrottleConfig, ConcurrencyAlgorithm, ConcurrencyConfig, Scope};
 
 /// A number of concurrent calls.
 type Limit = Count<1, 1_000_000>;
@@ -162,51 +159,16 @@ record! {
     }
 }
 
-pub(crate) struct ThrottlePreset(Extended<ClientThrottleConfig>);
+type ThrottlePreset = ClientThrottleConfig;
 
 words! {
     /// The library whose breaker is imitated.
     "a preset": ThrottlePreset {
         /// go-zero 1.11. It lets a call through each second, and refuses less while calls succeed.
-        "go_zero" => Self(go_zero()),
+        "go_zero" => Self::go_zero(),
         /// Kratos 2.9. It refuses nothing below 100 calls in its window, and takes a rejection for a success.
-        "kratos" => Self(kratos()),
+        "kratos" => Self::kratos(),
     }
-}
-
-/// Its gRPC client also counts `RESOURCE_EXHAUSTED` as a failure (`zrpc/internal/codes/accept.go`).
-pub(super) fn go_zero() -> Extended<ClientThrottleConfig> {
-    throttle(
-        Library::GoZero,
-        1.5,
-        10,
-        SERVER_FAILURES.with(Outcome::Rejected),
-    )
-}
-
-/// It counts the statuses 500, 503 and 504, and its servers shed load with 429.
-pub(super) fn kratos() -> Extended<ClientThrottleConfig> {
-    throttle(Library::Kratos, 1.0 / 0.6, 3, SERVER_FAILURES)
-}
-
-const SERVER_FAILURES: OutcomeSet = OutcomeSet::NONE
-    .with(Outcome::Timeout)
-    .with(Outcome::Unavailable)
-    .with(Outcome::Error);
-
-fn throttle(
-    library: Library,
-    k: f64,
-    seconds: u64,
-    on: OutcomeSet,
-) -> Extended<ClientThrottleConfig> {
-    let mut throttle = library.with(ClientThrottleConfig {
-        k,
-        window: Duration::from_secs(seconds),
-        scope: Scope::Service,
-    });
-    throttle.options.throttle_on = Some(on);
-    throttle
 }
 
 /// The configuration of a policy's concurrency limit.
@@ -246,18 +208,15 @@ pub(crate) fn resolve_admission_concurrency(
 }
 
 /// The configuration of a policy's client throttle.
-pub(super) fn resolve_throttle(shape: &ClientThrottleShape) -> Extended<ClientThrottleConfig> {
-    let mut throttle = shape
-        .preset
-        .as_ref()
-        .map_or_else(Extended::default, |preset| preset.0);
+pub(super) fn resolve_throttle(shape: &ClientThrottleShape) -> ClientThrottleConfig {
+    let mut throttle = shape.preset.as_deref().copied().unwrap_or_default();
     throttle.k = shape.k.as_ref().map_or(throttle.k, |k| k.0);
     throttle.window = shape
         .window
         .as_ref()
         .map_or(throttle.window, |window| window.0);
     throttle.scope = *shape.scope;
-    throttle.options.throttle_on = shape.failure_on.plain().or(throttle.options.throttle_on);
+    throttle.failure_on = shape.failure_on.plain().unwrap_or(throttle.failure_on);
     throttle
 }
 

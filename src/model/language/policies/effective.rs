@@ -10,8 +10,7 @@ use crate::syntax::yaml;
 use crate::types::{Loaded, Model};
 use clock::Duration;
 use policy::config::{
-    Backoff, BreakerConfig, Extended, HedgeDelay, LayerConfig, LayerOptions, RetryBudget,
-    RetryConfig, Window,
+    Backoff, BreakerConfig, Depositors, HedgeDelay, LayerConfig, RetryBudget, RetryConfig, Window,
 };
 use serde_json::{Map, Value as Json, json};
 use std::sync::LazyLock;
@@ -46,14 +45,14 @@ pub fn layers_in(model: &Model, sources: &Sources, policy: &str) -> Option<Json>
     )
 }
 
-fn filled(layer: Json, resolved: &Extended<LayerConfig>) -> Json {
+fn filled(layer: Json, resolved: &LayerConfig) -> Json {
     let mut layer = match layer {
         Json::String(word) => json!({ word: {} }),
         map => map,
     };
-    let values = match &resolved.config {
-        LayerConfig::Retry(retry) => retry_values(retry, &resolved.options),
-        LayerConfig::CircuitBreaker(breaker) => breaker_values(breaker, &resolved.options),
+    let values = match resolved {
+        LayerConfig::Retry(retry) => retry_values(retry),
+        LayerConfig::CircuitBreaker(breaker) => breaker_values(breaker),
         LayerConfig::Hedge(hedge) => match hedge.delay {
             HedgeDelay::After(delay) => json!({"delay": delay.to_string()}),
             _ => json!({}),
@@ -87,7 +86,7 @@ fn filled(layer: Json, resolved: &Extended<LayerConfig>) -> Json {
     layer
 }
 
-fn retry_values(retry: &RetryConfig, options: &LayerOptions) -> Json {
+fn retry_values(retry: &RetryConfig) -> Json {
     let backoff = match retry.backoff {
         Backoff::Constant(pause) => json!(pause.to_string()),
         Backoff::Exponential {
@@ -109,15 +108,16 @@ fn retry_values(retry: &RetryConfig, options: &LayerOptions) -> Json {
             ratio,
             min_per_second,
             ttl,
+            depositors,
         }) => json!({
             "ratio": percent(ratio),
-            "counts": if options.deposit_on_success { "successes" } else { "calls" },
+            "counts": if depositors == Depositors::Successes { "successes" } else { "calls" },
             "min_per_second": min_per_second,
             "ttl": ttl.to_string(),
         }),
         _ => Json::Null,
     };
-    let another = match options.repicks {
+    let another = match retry.repicks {
         0 => Some(false),
         super::retry::MAX_REPICKS => Some(true),
         _ => None,
@@ -125,7 +125,7 @@ fn retry_values(retry: &RetryConfig, options: &LayerOptions) -> Json {
     json!({"attempts": retry.attempts, "backoff": backoff, "budget": budget, "another": another})
 }
 
-fn breaker_values(breaker: &BreakerConfig, options: &LayerOptions) -> Json {
+fn breaker_values(breaker: &BreakerConfig) -> Json {
     let window = match breaker.window {
         Window::Count(count) => json!({"count": count}),
         Window::Time { length, buckets } => json!({"time": length.to_string(), "buckets": buckets}),
@@ -141,7 +141,7 @@ fn breaker_values(breaker: &BreakerConfig, options: &LayerOptions) -> Json {
     );
     json!({
         "window": window,
-        "failure_rate": options.breaker.failure_count.is_none().then(|| percent(breaker.failure_rate)),
+        "failure_rate": breaker.failure_count.is_none().then(|| percent(breaker.failure_rate)),
         "minimum_calls": minimum_calls,
         "slow_call": slow_call,
         "open_for": breaker.open_for.to_string(),

@@ -1,6 +1,6 @@
 //! `hedge`: further copies of a call that is still in flight.
 
-use super::budget::{BudgetShape, is_earned_by_successes, resolve_budget};
+use super::budget::{BudgetShape, resolve_budget};
 use crate::language::defs::Defs;
 use crate::language::quantity::{Count, ExclusiveRatio};
 use crate::language::reader::{List, Nullable, Reader, Value, apply_keys};
@@ -8,9 +8,7 @@ use crate::language::shape::{record, words};
 use crate::syntax::tree::{Node, NodeKind};
 use clock::Duration;
 use policy::OutcomeSet;
-use policy::config::{
-    AllFailed, Extended, HedgeConfig, HedgeDelay, LayerOptions, default_retry_on,
-};
+use policy::config::{AllFailed, HedgeConfig, HedgeDelay, default_retry_on};
 use serde_json::{Value as Json, json};
 
 record! {
@@ -105,10 +103,7 @@ impl Value for DelayShape {
 }
 
 /// The configuration of a policy's hedge.
-pub(super) fn resolve_hedge(
-    shape: &HedgeShape,
-    cx: &mut Reader<'_>,
-) -> Option<Extended<HedgeConfig>> {
+pub(super) fn resolve_hedge(shape: &HedgeShape, cx: &mut Reader<'_>) -> Option<HedgeConfig> {
     let mut config = match &shape.preset {
         Some(preset) => preset.value,
         None => HedgeConfig {
@@ -122,10 +117,8 @@ pub(super) fn resolve_hedge(
     if let Some(delay) = &shape.delay {
         config.delay = delay.0;
     }
-    let mut options = LayerOptions::default();
     if let Some(budget) = &shape.budget {
         config.budget = budget.0.as_ref().and_then(|b| resolve_budget(b, cx));
-        options.deposit_on_success = is_earned_by_successes(budget.0.as_ref());
     }
-    Some(Extended { config, options })
+    Some(config)
 }

@@ -32,8 +32,8 @@ use crate::types::options::FallbackCall;
 use crate::types::{Distribution, Policy};
 use clock::Duration;
 use policy::config::{
-    BulkheadConfig, Extended, ExtendedPolicy, FallbackConfig, LayerConfig, LayerOptions,
-    PolicyConfig, RetryConfig, Role, Scope, Span,
+    BulkheadConfig, ClientThrottleConfig, FallbackConfig, LayerConfig, PolicyConfig, Role, Scope,
+    Span, TimeoutConfig, TimeoutKind,
 };
 use policy::{Attempt, Outcome, OutcomeSet};
 
@@ -73,57 +73,35 @@ choice! {
 }
 
 /// The layers of a library or proxy.
-pub(crate) struct PolicyPreset(ExtendedPolicy);
-
-impl PolicyPreset {
-    /// A pool needs to know the instances, which a simulated caller does, and a live one may not.
-    fn with_connection_pool(mut policy: ExtendedPolicy) -> Self {
-        for layer in &mut policy.layers {
-            layer.options.is_connection_pool = matches!(layer.config, LayerConfig::Bulkhead(_));
-        }
-        Self(policy)
-    }
-
-    /// Dubbo 3.3's cluster `failover`: two retries at other providers, after anything but an exception of the application.
-    fn dubbo() -> Self {
-        let failures = [Outcome::Timeout, Outcome::Rejected, Outcome::Unavailable];
-        // HAProxy's retry also goes to another instance, at once.
-        let mut retry = RetryConfig::haproxy();
-        retry.config.attempts = 3;
-        retry.config.retry_on = failures.into_iter().collect();
-        let timeout = LayerConfig::Timeout(Span::Constant(Duration::from_secs(1)));
-        let layers = vec![retry.map(LayerConfig::Retry), timeout.into()];
-        Self(ExtendedPolicy { layers })
-    }
-}
+pub(crate) struct PolicyPreset(PolicyConfig);
 
 words! {
     /// A library or proxy with all layers that it puts around a call.
     "a preset": PolicyPreset {
         /// The annotations of Resilience4j, with its defaults.
-        "resilience4j" => Self(ExtendedPolicy::resilience4j()),
+        "resilience4j" => Self(PolicyConfig::resilience4j()),
         /// .NET's standard resilience handler, with its defaults.
-        "dotnet" => Self(ExtendedPolicy::dotnet()),
+        "dotnet" => Self(PolicyConfig::dotnet()),
         /// A command of Hystrix, with its defaults.
-        "hystrix" => Self(ExtendedPolicy::hystrix()),
+        "hystrix" => Self(PolicyConfig::hystrix()),
         /// A route of Envoy with retries on any 5xx, and the usual limits of its cluster.
-        "envoy" => Self::with_connection_pool(ExtendedPolicy::envoy()),
+        "envoy" => Self(PolicyConfig::envoy()),
         /// A route of Istio, with its defaults.
-        "istio" => Self(ExtendedPolicy::istio()),
+        "istio" => Self(PolicyConfig::istio()),
         /// A route of Linkerd with retries on any 5xx.
-        "linkerd" => Self(ExtendedPolicy::linkerd()),
+        "linkerd" => Self(PolicyConfig::linkerd()),
         /// nginx's `proxy_pass`, with its defaults.
-        "nginx" => Self(ExtendedPolicy::nginx()),
+        "nginx" => Self(PolicyConfig::nginx()),
         /// opossum, with its defaults.
-        "opossum" => Self(ExtendedPolicy::opossum()),
+        "opossum" => Self(PolicyConfig::opossum()),
         /// The retry that Apache HttpClient 5 makes by itself.
-        "apache_httpclient" => Self(ExtendedPolicy::apache_httpclient()),
+        "apache_httpclient" => Self(PolicyConfig::apache_httpclient()),
         /// A reference of Apache Dubbo, with its defaults.
-        "dubbo" => Self::dubbo(),
+        "dubbo" => Self(PolicyConfig::dubbo()),
         /// The breaker that go-zero's clients have by default.
-        "go_zero" => Self(ExtendedPolicy { layers: vec![concurrency::go_zero().map(LayerConfig::ClientThrottle)] }),
+        "go_zero" => Self(PolicyConfig { layers: vec![LayerConfig::ClientThrottle(ClientThrottleConfig::go_zero())] }),
         /// The circuit breaker middleware of Kratos.
-        "kratos" => Self(ExtendedPolicy { layers: vec![concurrency::kratos().map(LayerConfig::ClientThrottle)] }),
+        "kratos" => Self(PolicyConfig { layers: vec![LayerConfig::ClientThrottle(ClientThrottleConfig::kratos())] }),
     }
 }
 
@@ -226,6 +204,7 @@ fn resolve_bulkhead(shape: &BulkheadShape, cx: &mut Reader<'_>) -> BulkheadConfi
         queue: shape.queue.plain().or(of_preset).unwrap_or(unstated_queue),
         max_wait: shape.max_wait.plain(),
         scope: *shape.scope,
+        is_connection_pool: shape.preset.is_some(),
     }
 }
 
@@ -234,7 +213,7 @@ pub(crate) fn resolve(layers: NamedMap<Layers>, names: &Names, cx: &mut Reader<'
     let mut policies = Vec::with_capacity(layers.0.len());
     for (name, layers) in layers.0 {
         let layers = layers.map_or_else(Vec::new, |list| list.0);
-        let mut config = ExtendedPolicy::default();
+        let mut config = PolicyConfig::default();
         let mut hedge = None;
         for Spanned { value, span } in layers {
             let PolicyElement { layer, cancels } = value;
@@ -242,15 +221,14 @@ pub(crate) fn resolve(layers: NamedMap<Layers>, names: &Names, cx: &mut Reader<'
                 config.layers.extend(stack.value.0.layers);
                 continue;
             }
-            let Some(mut layer) = resolve_layer(layer, names, cx) else {
+            let Some(layer) = resolve_layer(layer, cancels, names, cx) else {
                 continue;
             };
-            layer.options.detaches = !cancels;
-            if layer.options.fallback_call.is_some() && !config.layers.is_empty() {
+            if layer.fallback_call().is_some() && !config.layers.is_empty() {
                 cx.problem(span, "a `fallback` with a `call` must be the first layer")
                     .help("move it to the top; its own `policy` has the layers around the second call");
             }
-            if matches!(layer.config, LayerConfig::Hedge(_))
+            if matches!(layer, LayerConfig::Hedge(_))
                 && let Some(first) = hedge.replace(span)
             {
                 cx.problem(span, "a policy has at most one `hedge`")
@@ -258,7 +236,7 @@ pub(crate) fn resolve(layers: NamedMap<Layers>, names: &Names, cx: &mut Reader<'
             }
             config.layers.push(layer);
         }
-        if (config.layers.iter()).any(|layer| matches!(layer.config, LayerConfig::Fallback(_))) {
+        if (config.layers.iter()).any(|layer| matches!(layer, LayerConfig::Fallback(_))) {
             cx.policies_with_fallback.push(name.value.clone());
         }
         let policy = Policy {
@@ -274,15 +252,10 @@ pub(crate) fn resolve(layers: NamedMap<Layers>, names: &Names, cx: &mut Reader<'
 /// Checks that attempts and timers fit into a call's state: nested retries multiply them.
 fn check_sizes(policy: &Policy, at: TextSpan, cx: &mut Reader<'_>) {
     let (config, attempts) = (&policy.config, policy.max_attempts());
-    let hedges = Vec::from_iter(
-        config
-            .layers
-            .iter()
-            .filter_map(|layer| match &layer.config {
-                LayerConfig::Hedge(copies) => Some(copies.attempts),
-                _ => None,
-            }),
-    );
+    let hedges = Vec::from_iter(config.layers.iter().filter_map(|layer| match layer {
+        LayerConfig::Hedge(copies) => Some(copies.attempts),
+        _ => None,
+    }));
     if attempts > u64::from(Attempt::MAX) {
         let layers = if hedges.is_empty() {
             "nested retries"
@@ -309,12 +282,11 @@ fn check_sizes(policy: &Policy, at: TextSpan, cx: &mut Reader<'_>) {
 
 fn resolve_layer(
     layer: Layer,
+    cancels: bool,
     names: &Names,
     cx: &mut Reader<'_>,
-) -> Option<Extended<LayerConfig>> {
-    let mut options = LayerOptions::default();
-    options.is_deadline = matches!(layer, Layer::Deadline(_));
-    let config = match layer {
+) -> Option<LayerConfig> {
+    Some(match layer {
         Layer::Preset(_) => unreachable!("a preset is several layers"),
         Layer::Fallback(fallback) => {
             let mut config = FallbackConfig::default();
@@ -332,36 +304,35 @@ fn resolve_layer(
                         .as_ref()
                         .is_none_or(|degraded| degraded.value),
                 };
-                options.fallback_call = Some(index_of(call, &mut cx.options.fallback_calls));
+                config.call = Some(index_of(call, &mut cx.options.fallback_calls));
             }
             LayerConfig::Fallback(config)
         }
-        Layer::Retry(retry) => return resolve_retry(*retry.value, cx),
-        Layer::Hedge(hedge) => return Some(resolve_hedge(&hedge, cx)?.map(LayerConfig::Hedge)),
-        Layer::CircuitBreaker(breaker) => return resolve_breaker(*breaker.value, cx),
-        Layer::RateLimit(limit) => return resolve_rate_limit(limit.value, cx),
-        Layer::Bulkhead(bulkhead) => {
-            options.is_connection_pool = bulkhead.preset.is_some();
-            LayerConfig::Bulkhead(resolve_bulkhead(&bulkhead, cx))
-        }
+        Layer::Retry(retry) => resolve_retry(*retry.value, cx)?,
+        Layer::Hedge(hedge) => LayerConfig::Hedge(resolve_hedge(&hedge, cx)?),
+        Layer::CircuitBreaker(breaker) => resolve_breaker(*breaker.value, cx)?,
+        Layer::RateLimit(limit) => resolve_rate_limit(limit.value, cx)?,
+        Layer::Bulkhead(bulkhead) => LayerConfig::Bulkhead(resolve_bulkhead(&bulkhead, cx)),
         Layer::ConcurrencyLimit(limit) => {
             LayerConfig::ConcurrencyLimit(resolve_concurrency(&limit, cx)?)
         }
-        Layer::ClientThrottle(throttle) => {
-            let throttle = resolve_throttle(&throttle);
-            options = throttle.options;
-            LayerConfig::ClientThrottle(throttle.config)
-        }
-        Layer::Timeout(time) | Layer::Deadline(time) => LayerConfig::Timeout(match time.value.0 {
-            Distribution::Constant(duration) => Span::Constant(duration),
-            distribution => Span::Sampled(index_of(distribution, &mut cx.policy_spans)),
-        }),
+        Layer::ClientThrottle(throttle) => LayerConfig::ClientThrottle(resolve_throttle(&throttle)),
+        Layer::Timeout(time) if cancels => timeout(time.value, TimeoutKind::Cancelling, cx),
+        Layer::Timeout(time) => timeout(time.value, TimeoutKind::Detaching, cx),
+        Layer::Deadline(time) => timeout(time.value, TimeoutKind::Deadline, cx),
         Layer::Custom(custom) => {
             let WithKeySpans { value: shape, keys } = custom.value;
             resolve_custom(&shape.implementation, shape.with, [Role::Other], &keys, cx)?
         }
+    })
+}
+
+fn timeout(time: NonZero, kind: TimeoutKind, cx: &mut Reader<'_>) -> LayerConfig {
+    let after = match time.0 {
+        Distribution::Constant(duration) => Span::Constant(duration),
+        distribution => Span::Sampled(index_of(distribution, &mut cx.policy_spans)),
     };
-    Some(Extended { config, options })
+    LayerConfig::Timeout(TimeoutConfig { after, kind })
 }
 
 /// The index of a distribution or a call among those of all policies. Equal ones share one, so that equal

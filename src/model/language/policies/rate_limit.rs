@@ -7,8 +7,7 @@ use crate::language::reader::{OptionalKey, Reader, Spanned, WithKeySpans};
 use crate::language::shape::{choice, record, words};
 use clock::Duration;
 use policy::config::{
-    AdmissionLayer, Extended, LayerConfig, LayerOptions, Library, RateAlgorithm, RateLimitConfig,
-    Role, Scope,
+    AdmissionLayer, LayerConfig, LimiterLibrary, RateAlgorithm, RateLimitConfig, Role, Scope,
 };
 
 /// How many calls a sliding log may remember, over all keys.
@@ -107,13 +106,13 @@ rate_limit! {
     requires { "with" => "implementation", "preset" => "rate" }
 }
 
-pub(crate) struct RateLimitPreset(Library);
+pub(crate) struct RateLimitPreset(LimiterLibrary);
 
 words! {
     /// The library whose rate limiter is imitated.
     "a preset": RateLimitPreset {
         /// Alibaba Sentinel's flow rule. It counts calls in two buckets of 500 ms, or paces them if they have a `max_wait`.
-        "alibaba_sentinel" => Self(Library::AlibabaSentinel),
+        "alibaba_sentinel" => Self(LimiterLibrary::AlibabaSentinel),
     }
 }
 
@@ -225,12 +224,8 @@ record! {
 pub(super) fn resolve_rate_limit(
     limit: WithKeySpans<RateLimitShape>,
     cx: &mut Reader<'_>,
-) -> Option<Extended<LayerConfig>> {
+) -> Option<LayerConfig> {
     let WithKeySpans { value: shape, keys } = limit;
-    let mut options = LayerOptions::default();
-    options.cost = shape.resolve_cost(cx);
-    options.library = shape.preset.as_ref().map(|preset| preset.0);
-    options.warm_up = shape.warm_up.plain();
     let config = configure(&shape, cx)?;
     let is_even = shape
         .token_bucket
@@ -251,25 +246,26 @@ pub(super) fn resolve_rate_limit(
         )
         .help("write `token_bucket: {rate: 100/s, burst: 10}`, for example");
     }
-    let is_option = |(key, _): &&(String, _)| ["cost", "preset", "warm_up"].contains(&&**key);
-    let config = match (&shape.implementation, keys.iter().find(is_option)) {
-        (None, _) => LayerConfig::RateLimit(config),
+    let is_built_in_only =
+        |(key, _): &&(String, _)| ["cost", "preset", "warm_up"].contains(&&**key);
+    match (&shape.implementation, keys.iter().find(is_built_in_only)) {
+        (None, _) => Some(LayerConfig::RateLimit(config)),
         (Some(_), Some((key, span))) => {
             cx.problem(
                 *span,
                 format!("`{key}` does not work with an `implementation`"),
             )
             .help("remove one of them");
-            return None;
+            None
         }
         (Some(name), None) => {
-            resolve_custom(name, shape.with, [Role::RateLimit(config)], &keys, cx)?
+            resolve_custom(name, shape.with, [Role::RateLimit(config)], &keys, cx)
         }
-    };
-    Some(Extended { config, options })
+    }
 }
 
 fn configure(shape: &RateLimitShape, cx: &mut Reader<'_>) -> Option<RateLimitConfig> {
+    let cost = shape.resolve_cost(cx);
     let keys = shape.keys.as_ref().map(|keys| keys.0);
     let algorithm = match (&shape.leaky_bucket, &shape.rate) {
         // The bucket that is closest to the preset, for all that reads limits without running them.
@@ -292,6 +288,9 @@ fn configure(shape: &RateLimitShape, cx: &mut Reader<'_>) -> Option<RateLimitCon
         max_wait: *shape.max_wait,
         scope: *shape.scope,
         keys,
+        cost,
+        warm_up: shape.warm_up.plain(),
+        library: shape.preset.as_ref().map(|preset| preset.0),
     })
 }
 

@@ -1,6 +1,6 @@
 //! `retry`: attempts, back-off, jitter, and a server's retry hints.
 
-use super::budget::{BudgetShape, is_earned_by_successes, resolve_budget};
+use super::budget::{BudgetShape, DEPOSIT_TTL, FREE_RETRIES, resolve_budget};
 use super::custom::{SettingsShape, resolve_custom};
 use crate::language::defs::Defs;
 use crate::language::quantity::{Count, ExclusiveRatio, Number, PositiveNumber, Ratio};
@@ -13,8 +13,8 @@ use crate::syntax::tree::Node;
 use crate::syntax::tree::truncated;
 use clock::Duration;
 use policy::config::{
-    AdaptiveRate, Backoff, ClampRange, Extended, Heed, Jitter, LayerConfig, LayerOptions, Library,
-    RetryConfig, Role,
+    AdaptiveRate, Backoff, ClampRange, Depositors, Heed, Jitter, LayerConfig, RetryBudget,
+    RetryConfig, RetryLibrary, Role,
 };
 use policy::{Outcome, OutcomeSet};
 use serde_json::{Value as Json, json};
@@ -67,69 +67,68 @@ record! {
     requires { "with" => "implementation" }
 }
 
-type RetryPreset = Extended<RetryConfig>;
+type RetryPreset = RetryConfig;
 
 words! {
     /// The library whose retry is imitated.
     "a preset": RetryPreset {
         /// Resilience4j, with its defaults.
-        "resilience4j" => Library::Resilience4j.with(RetryConfig::resilience4j()),
+        "resilience4j" => Self::resilience4j(),
         /// Polly 8, with its defaults.
-        "polly" => RetryConfig::polly().into(),
+        "polly" => Self::polly(),
         /// .NET's standard resilience handler, with its defaults.
-        "dotnet" => RetryConfig::dotnet(),
+        "dotnet" => Self::dotnet(),
         /// Spring Retry, with its defaults.
-        "spring_retry" => Library::SpringRetry.with(RetryConfig::spring_retry()),
+        "spring_retry" => Self::spring_retry(),
         /// `@Retryable` of Spring Framework 7, with its defaults.
-        "spring_framework" => Library::SpringFramework.with(RetryConfig::spring_framework()),
+        "spring_framework" => Self::spring_framework(),
         /// gRPC, as in the example of its design document.
-        "grpc" => RetryConfig::grpc().into(),
+        "grpc" => Self::grpc(),
         /// Envoy's retry on any 5xx, with its defaults.
-        "envoy" => RetryConfig::envoy().into(),
+        "envoy" => Self::envoy(),
         /// Istio's default for every route.
-        "istio" => RetryConfig::istio_extended(),
+        "istio" => Self::istio(),
         /// Linkerd's retry on any 5xx, with its defaults.
-        "linkerd" => RetryConfig::linkerd().into(),
+        "linkerd" => Self::linkerd(),
         /// HAProxy with `option redispatch`.
-        "haproxy" => RetryConfig::haproxy(),
+        "haproxy" => Self::haproxy(),
         /// nginx's `proxy_next_upstream`, with its defaults.
-        "nginx" => RetryConfig::nginx(),
+        "nginx" => Self::nginx(),
         /// cockatiel, as in the example of its documentation.
-        "cockatiel" => RetryConfig::cockatiel().into(),
+        "cockatiel" => Self::cockatiel(),
         /// Finagle, with its defaults.
-        "finagle" => RetryConfig::finagle_extended(),
+        "finagle" => Self::finagle(),
         /// The standard mode of the AWS SDKs, as in botocore.
-        "aws_standard" => RetryConfig::aws_standard().into(),
+        "aws_standard" => Self::aws_standard(),
         /// The standard mode of the AWS SDK for JavaScript.
-        "aws_javascript" => RetryConfig::aws_javascript().into(),
+        "aws_javascript" => Self::aws_javascript(),
         /// The standard mode of the AWS SDK for Java 2.40.
-        "aws_java" => RetryConfig::aws_java(),
+        "aws_java" => Self::aws_java(),
         /// The legacy mode of botocore, which is boto3's default.
-        "aws_legacy" => RetryConfig::aws_legacy().into(),
+        "aws_legacy" => Self::aws_legacy(),
         /// The standard mode of the AWS SDKs of 2026.
-        "aws_standard_2026" => RetryConfig::aws_standard_2026().into(),
+        "aws_standard_2026" => Self::aws_standard_2026(),
         /// The adaptive mode of the AWS SDKs.
-        "aws_adaptive" => RetryConfig::aws_adaptive().into(),
+        "aws_adaptive" => Self::aws_adaptive(),
     }
 }
 
-/// How a server's retry hint (`Retry-After`, gRPC pushback) is treated, with the limits for its time.
-pub(crate) struct HeedMode(Heed, ClampRange);
+type HeedMode = Heed;
 
 words! {
     /// How a server's retry hint (`Retry-After`, gRPC pushback) is treated.
     "a `heed` mode": HeedMode {
         /// It is ignored.
-        "ignore" => Self(Heed::Ignore, ClampRange::default()),
+        "ignore" => Self::Ignore,
         /// Its time replaces the back-off, which starts again; "never" ends the call (gRPC).
-        "replace" => Self(Heed::Replace, ClampRange::default()),
+        "replace" => Self::Replace,
         /// Its time is used, but at least the back-off and at most 5 s more; "never" is ignored (AWS SDKs of
         /// 2026).
-        "clamp" => Self(Heed::Clamp, ClampRange::default()),
+        "clamp" => Self::Clamp(ClampRange::NEAR),
         /// Its time replaces the back-off, which goes on growing; "never" is ignored (.NET).
-        "override" => Self(Heed::Clamp, ClampRange::ANY),
+        "override" => Self::Clamp(ClampRange::ANY),
         /// The longer of its time and the back-off; "never" is ignored (AWS SDK for Java).
-        "at_least" => Self(Heed::Clamp, ClampRange::AT_LEAST),
+        "at_least" => Self::Clamp(ClampRange::AT_LEAST),
     }
 }
 
@@ -188,26 +187,25 @@ record! {
 }
 
 /// A jitter by name, or a ratio.
-pub(crate) struct JitterShape(JitterMode);
+pub(crate) struct JitterShape(Jitter);
 
-/// `None` is Spring Retry's, which is an option.
-pub(crate) struct JitterMode(Option<Jitter>);
+type JitterMode = Jitter;
 
 words! {
     /// How a back-off `b` is randomised.
     "a jitter": JitterMode {
         /// Not at all: `b`.
-        "none" => Self(Some(Jitter::None)),
+        "none" => Self::None,
         /// Uniform from 0 to `b`.
-        "full" => Self(Some(Jitter::Full)),
+        "full" => Self::Full,
         /// Uniform from `b/2` to `b`.
-        "equal" => Self(Some(Jitter::Equal)),
+        "equal" => Self::Equal,
         /// Uniform from `initial` to three times the last back-off, at most `max`.
-        "decorrelated" => Self(Some(Jitter::Decorrelated)),
+        "decorrelated" => Self::Decorrelated,
         /// As Polly 8: its own formula for exponential back-offs, 25 % for others.
-        "polly" => Self(Some(Jitter::Polly)),
+        "polly" => Self::Polly,
         /// As `random` in Spring Retry: uniform from `b` to `b` times the factor, at most `max`.
-        "spring_retry" => Self(None),
+        "spring_retry" => Self::UpToNext,
     }
 }
 
@@ -215,14 +213,14 @@ impl Value for JitterShape {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
         let begins_number = |c: char| c.is_ascii_digit() || matches!(c, '.' | '-' | '+');
         Some(Self(if node.text().starts_with(begins_number) {
-            JitterMode(Some(Jitter::Ratio(Ratio::read(node, cx)?.0)))
+            Jitter::Ratio(Ratio::read(node, cx)?.0)
         } else {
-            JitterMode::read(node, cx)?
+            Jitter::read(node, cx)?
         }))
     }
 
     fn schema(defs: &mut Defs) -> Json {
-        json!({"oneOf": [JitterMode::schema(defs), Ratio::schema(defs)]})
+        json!({"oneOf": [Jitter::schema(defs), Ratio::schema(defs)]})
     }
 }
 
@@ -230,7 +228,7 @@ impl Value for JitterShape {
 pub(super) fn resolve_retry(
     retry: WithKeySpans<RetryShape>,
     cx: &mut Reader<'_>,
-) -> Option<Extended<LayerConfig>> {
+) -> Option<LayerConfig> {
     let WithKeySpans { value: shape, keys } = retry;
     if let (Some(another), Some(repicks)) = (&shape.another, &shape.repicks) {
         cx.problem(another.span, "`another` and `repicks` cannot be combined")
@@ -249,23 +247,24 @@ pub(super) fn resolve_retry(
         .help("remove this or `same_instance`")
         .note(same.span, "`same_instance` is here");
     }
-    let preset = shape.preset.as_deref().cloned().unwrap_or_default();
-    let (defaults, options) = (preset.config, set_options(preset.options, &shape));
-    if let Some(jitter) = shape.jitter.as_ref().filter(|_| options.jitters_up_to_next) {
+    let defaults = shape.preset.as_deref().cloned().unwrap_or_default();
+    if let Some(jitter) = shape.jitter.as_ref().filter(|it| it.0 == Jitter::UpToNext) {
         let grows = matches!(
             shape.backoff.as_deref(),
             Some(BackoffShape::Map(GrowingBackoff::Exponential(_)))
         );
-        if !grows || options.library != Some(Library::SpringRetry) || shape.implementation.is_some()
+        if !grows
+            || defaults.library != Some(RetryLibrary::SpringRetry)
+            || shape.implementation.is_some()
         {
             let message = "this jitter needs `preset: spring_retry` and an `exponential` backoff";
             cx.problem(jitter.span, message)
                 .help("add those, or write a ratio such as `50%`");
+            return None;
         }
     }
     let Some(name) = &shape.implementation else {
-        let config = LayerConfig::Retry(configure(defaults, &shape, cx));
-        return Some(Extended { config, options });
+        return Some(LayerConfig::Retry(configure(defaults, &shape, cx)));
     };
     if let Some(span) = key_about_instances(&shape) {
         let name = truncated(name);
@@ -288,7 +287,7 @@ pub(super) fn resolve_retry(
     if shape.preset.is_none() {
         // An implementation may not work without a growing back-off or a budget. Where the model sets
         // none, it gets those of the stack that it comes from.
-        let (aws, finagle) = (RetryConfig::aws_standard(), RetryConfig::finagle());
+        let aws = RetryConfig::aws_standard();
         bases.push(RetryConfig {
             backoff: aws.backoff,
             jitter: aws.jitter,
@@ -296,7 +295,12 @@ pub(super) fn resolve_retry(
             ..RetryConfig::default()
         });
         bases.push(RetryConfig {
-            budget: finagle.budget,
+            budget: Some(RetryBudget::Ratio {
+                ratio: 0.2,
+                min_per_second: FREE_RETRIES,
+                ttl: DEPOSIT_TTL,
+                depositors: Depositors::Calls,
+            }),
             ..RetryConfig::default()
         });
     }
@@ -304,8 +308,7 @@ pub(super) fn resolve_retry(
     for base in bases {
         roles.push(Role::Retry(configure(base, &shape, cx)));
     }
-    let config = resolve_custom(name, shape.with, roles, &keys, cx)?;
-    Some(Extended { config, options })
+    resolve_custom(name, shape.with, roles, &keys, cx)
 }
 
 /// The location of a key that makes the retry depend on the instances that it has tried.
@@ -326,20 +329,24 @@ const MAX_GRPC_ATTEMPTS: u32 = 5;
 /// A retry with what the model sets.
 fn configure(mut config: RetryConfig, shape: &RetryShape, cx: &mut Reader<'_>) -> RetryConfig {
     apply_keys!(shape => config: attempts, retry_on, throttled_initial, pause_when_exhausted);
-    if shape.preset.as_deref() == Some(&RetryConfig::grpc().into()) {
+    apply_keys!(shape => config: repicks, once_per_instance, same_instance);
+    if shape.preset.as_deref() == Some(&RetryConfig::grpc()) {
         config.attempts = config.attempts.min(MAX_GRPC_ATTEMPTS);
     }
     if let Some(backoff) = &shape.backoff {
         config.backoff = resolve_backoff(&backoff.value, cx);
     }
     if let Some(jitter) = &shape.jitter {
-        config.jitter = jitter.value.0.0.unwrap_or(Jitter::None);
+        config.jitter = jitter.0;
     }
     if let Some(budget) = &shape.budget {
         config.budget = budget.0.as_ref().and_then(|b| resolve_budget(b, cx));
     }
     if let Some(heed) = &shape.heed {
-        config.heed = heed.0;
+        config.heed = heed.value;
+    }
+    if let Some(another) = &shape.another {
+        config.repicks = if another.value { MAX_REPICKS } else { 0 };
     }
     if let Some(adaptive) = &shape.adaptive {
         config.adaptive = adaptive.0.as_ref().map(|adaptive| AdaptiveRate {
@@ -348,24 +355,6 @@ fn configure(mut config: RetryConfig, shape: &RetryShape, cx: &mut Reader<'_>) -
         });
     }
     config
-}
-
-/// The options of a retry with what the model sets.
-fn set_options(mut options: LayerOptions, shape: &RetryShape) -> LayerOptions {
-    apply_keys!(shape => options: repicks, once_per_instance, same_instance);
-    if let Some(budget) = &shape.budget {
-        options.deposit_on_success = is_earned_by_successes(budget.0.as_ref());
-    }
-    if let Some(jitter) = &shape.jitter {
-        options.jitters_up_to_next = jitter.value.0.0.is_none();
-    }
-    if let Some(heed) = &shape.heed {
-        options.clamp = heed.1;
-    }
-    if let Some(another) = &shape.another {
-        options.repicks = if another.value { MAX_REPICKS } else { 0 };
-    }
-    options
 }
 
 fn resolve_backoff(shape: &BackoffShape, cx: &mut Reader<'_>) -> Backoff {

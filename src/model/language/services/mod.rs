@@ -326,7 +326,7 @@ fn resolve_service(
     }
     let outlier_ejection = ejection.map(|shape| resolve_outlier(&shape, cx));
     if let (Some(priority), Some(ejection)) = (&mut balancing.priority, &outlier_ejection) {
-        priority.panic_threshold = ejection.options.panic_threshold;
+        priority.panic_threshold = ejection.panic_threshold;
     }
     let slow_start = resolve_slow_start(
         slow_start,

@@ -4,14 +4,14 @@ use crate::language::quantity::{Count, Number, PositiveDuration, Ratio};
 use crate::language::reader::{List, Nullable, OptionalKey, Reader, ShortOrMap, apply_keys};
 use crate::language::shape::{record, words};
 use policy::OutcomeSet;
-use policy::config::{EjectionRules, Extended, ExtendedOutlier, OutlierConfig, SuccessRate};
+use policy::config::{EjectionRules, FailurePercentage, OutlierConfig, SuccessRate};
 
 record! {
     /// Callers stop using a failing instance for a while. The defaults are Envoy's, or those of the
     /// `preset`.
     OutlierShape {
         /// Acts as the outlier detection of this proxy or library; other keys override its settings.
-        optional preset: ExtendedOutlier,
+        optional preset: OutlierPreset,
         /// An instance is ejected at once after this many failures in a row; `none` turns this off.
         #[role(Tuning)]
         #[limit(not_ejected: high bound, ejected: low bound)]
@@ -54,17 +54,19 @@ record! {
     aliases { "always_one" => "always_eject_one", "panic" => "panic_threshold", "count_on" => "failure_on" }
 }
 
+type OutlierPreset = OutlierConfig;
+
 words! {
     /// The proxy or library whose outlier detection is imitated.
-    "a preset": ExtendedOutlier {
+    "a preset": OutlierPreset {
         /// Envoy with an empty `outlier_detection`.
         "envoy" => Self::default(),
         /// Istio with an empty `outlierDetection`.
-        "istio" => OutlierConfig::istio(),
+        "istio" => Self::istio(),
         /// gRPC with an empty `successRateEjection` and `failurePercentageEjection`.
-        "grpc" => OutlierConfig::grpc(),
+        "grpc" => Self::grpc(),
         /// nginx's `upstream` with `max_fails=1 fail_timeout=10s`.
-        "nginx" => OutlierConfig::nginx(),
+        "nginx" => Self::nginx(),
     }
 }
 
@@ -111,23 +113,20 @@ record! {
     }
 }
 
-pub(super) fn resolve_outlier(shape: &OutlierShape, cx: &mut Reader<'_>) -> ExtendedOutlier {
+pub(super) fn resolve_outlier(shape: &OutlierShape, cx: &mut Reader<'_>) -> OutlierConfig {
     let preset = shape.preset.as_ref().map(|preset| preset.value);
-    let Extended {
-        mut config,
-        mut options,
-    } = preset.unwrap_or_default();
+    let mut config = preset.unwrap_or_default();
     apply_keys!(shape => config: consecutive, interval, base_ejection_time, max_ejection_time, max_ejection);
-    apply_keys!(shape => options: always_eject_one, panic_threshold, failure_on, rules, uneject_on_health_check);
+    apply_keys!(shape => config: always_eject_one, panic_threshold, failure_on, rules, uneject_on_health_check);
     if let Some(percentage) = &shape.failure_percentage {
         config.failure_percentage = match &percentage.0 {
             None => None,
-            Some(ShortOrMap::Short(threshold)) => Some(threshold.0),
-            Some(ShortOrMap::Map(keys)) => {
-                options.failure_minimum_hosts = keys.minimum_hosts.0;
-                options.failure_request_volume = keys.request_volume.0;
-                Some(keys.threshold.0)
-            }
+            Some(ShortOrMap::Short(threshold)) => Some(FailurePercentage::at(threshold.0)),
+            Some(ShortOrMap::Map(keys)) => Some(FailurePercentage {
+                threshold: keys.threshold.0,
+                minimum_hosts: keys.minimum_hosts.0,
+                request_volume: keys.request_volume.0,
+            }),
         };
     }
     let (base, most) = (config.base_ejection_time, config.max_ejection_time);
@@ -143,5 +142,5 @@ pub(super) fn resolve_outlier(shape: &OutlierShape, cx: &mut Reader<'_>) -> Exte
             request_volume: rate.request_volume.0,
         });
     }
-    Extended { config, options }
+    config
 }

@@ -8,7 +8,7 @@ use super::latency::LinkLatencies;
 use super::layers::{hedge_runs, min_copies, retry, retry_runs};
 use parallel::joined;
 use policy::Outcome;
-use policy::config::{Extended, LayerConfig};
+use policy::config::LayerConfig;
 
 /// The answer of a handler, a part of one, or a call. Times are in nanoseconds.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -346,7 +346,7 @@ impl Answers {
 /// first, with its index, the answer inside of it, and the mean number of times that it runs the call.
 pub(super) fn through(
     graph: &Graph<'_>,
-    layers: &[Extended<LayerConfig>],
+    layers: &[LayerConfig],
     attempt: Answer,
     each: &mut dyn FnMut(usize, Answer, f64),
 ) -> Answer {
@@ -354,22 +354,21 @@ pub(super) fn through(
     for (index, layer) in layers.iter().enumerate().rev() {
         let inside = answer;
         let mut runs = 1.0;
-        match &layer.config {
-            LayerConfig::Timeout(span) => {
-                let most = graph.span(*span);
+        match layer {
+            LayerConfig::Timeout(timeout) => {
+                let most = graph.span(timeout.after);
                 answer.typical = answer.typical.min(most);
                 answer.held = answer.held.min(most);
-                answer.least = match span {
+                answer.least = match timeout.after {
                     policy::config::Span::Constant(_) => answer.least.min(most),
                     policy::config::Span::Sampled(_) => 0.0,
                 };
             }
             // Copies run at the same time; a failure sends the next one at once.
             LayerConfig::Hedge(hedge) => {
-                runs = min_copies(hedge, layer.options, answer.least);
+                runs = min_copies(hedge, answer.least);
                 if hedge.hedge_on.contains(Outcome::Error) {
-                    let again = rounds(1.0 - answer.ok, hedge.attempts)
-                        .min(hedge_runs(hedge, layer.options));
+                    let again = rounds(1.0 - answer.ok, hedge.attempts).min(hedge_runs(hedge));
                     answer.ok = (answer.ok * again).min(1.0);
                     runs = runs.max(again);
                 }
@@ -382,11 +381,7 @@ pub(super) fn through(
                 if let Some(retry) = retry(layer)
                     && retry.retry_on.contains(Outcome::Error)
                 {
-                    runs = rounds(1.0 - answer.ok, retry.attempts).min(retry_runs(
-                        retry,
-                        layer.options,
-                        u32::MAX,
-                    ));
+                    runs = rounds(1.0 - answer.ok, retry.attempts).min(retry_runs(retry, u32::MAX));
                     answer.ok = (answer.ok * runs).min(1.0);
                     answer.typical *= runs;
                     answer.held *= runs;

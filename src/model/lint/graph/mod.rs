@@ -7,7 +7,7 @@ use crate::types::actions::{actions, version, versions};
 use crate::types::calls::{self, CallKind, sites_of};
 use crate::types::holding::with_wider_holds;
 use crate::types::{Distribution, Model, Service, Source, Target, Threading};
-use policy::config::{Extended, LayerConfig, Span};
+use policy::config::{LayerConfig, Span};
 use std::ops::Range;
 
 /// Endpoints, and the calls between them.
@@ -260,7 +260,7 @@ impl<'m> Graph<'m> {
     }
 
     /// The layers around a call, outermost first.
-    pub(super) fn layers(&self, site: &CallSite) -> &'m [Extended<LayerConfig>] {
+    pub(super) fn layers(&self, site: &CallSite) -> &'m [LayerConfig] {
         self.model.layers(site.policy)
     }
 

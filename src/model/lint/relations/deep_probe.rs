@@ -89,7 +89,7 @@ pub(super) fn readiness(graph: &Graph<'_>, outages: &Outages<'_>) -> Vec<Conflic
             Discovery::HealthCheck(check) => {
                 let ejection = own.outlier_ejection.as_ref().filter(|_| balancer_options(model, service).is_envoy());
                 // In a panic, callers use the unhealthy instances.
-                if ejection.map_or(check.panic_threshold, |ejection| ejection.options.panic_threshold) > 0.0 {
+                if ejection.map_or(check.panic_threshold, |ejection| ejection.panic_threshold) > 0.0 {
                     return None;
                 }
                 let key = discovery_preset(model, service).map_or("discovery.health_check", |_| "discovery.check");

@@ -204,7 +204,7 @@ fn unbounded_calls(graph: &Graph<'_>, service: &Service, ops: &[Op]) -> Vec<usiz
 /// not, as pings are answered while a handler hangs.
 fn is_bounded(graph: &Graph<'_>, service: &Service, site: usize) -> bool {
     let site = &graph.sites[site];
-    let spares_workers = graph.layers(site).iter().any(|layer| match &layer.config {
+    let spares_workers = graph.layers(site).iter().any(|layer| match layer {
         LayerConfig::Bulkhead(bulkhead) if bulkhead.max_wait.is_none() => {
             bulkhead.max_concurrent.saturating_add(bulkhead.queue) < service.workers
         }

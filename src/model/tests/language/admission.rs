@@ -3,7 +3,7 @@
 use crate::{around_service, complaint, model, ms};
 use policy::config::{
     AdmissionControlConfig, AdmissionLayer, BalancerConfig, ConcurrencyAlgorithm, DegradeConfig,
-    OutlierConfig, PriorityConfig, RateAlgorithm, SuccessRate,
+    FailurePercentage, OutlierConfig, PriorityConfig, RateAlgorithm, SuccessRate,
 };
 use stormglass_model::Service;
 
@@ -189,7 +189,7 @@ fn outlier_ejection_has_two_places() {
         let service = service(text);
         (service.balancer, service.outlier_ejection)
     };
-    let usual = Some(OutlierConfig::default().into());
+    let usual = Some(OutlierConfig::default());
     assert_eq!(both("workers: 1"), (BalancerConfig::Random, None));
     assert_eq!(
         both("outlier_ejection: {}"),
@@ -211,25 +211,23 @@ fn outlier_ejection_has_two_places() {
     assert_eq!(balancer, BalancerConfig::PeakEwma { decay: ms(1000) });
     assert_eq!(
         ejection,
-        Some(
-            OutlierConfig {
-                consecutive: None,
-                interval: ms(1000),
-                base_ejection_time: ms(2000),
-                max_ejection_time: ms(2000),
-                max_ejection: 1.0,
-                success_rate: Some(SuccessRate {
-                    factor: 1.0,
-                    minimum_hosts: 2,
-                    request_volume: 3
-                }),
-                failure_percentage: Some(0.85),
-            }
-            .into()
-        )
+        Some(OutlierConfig {
+            consecutive: None,
+            interval: ms(1000),
+            base_ejection_time: ms(2000),
+            max_ejection_time: ms(2000),
+            max_ejection: 1.0,
+            success_rate: Some(SuccessRate {
+                factor: 1.0,
+                minimum_hosts: 2,
+                request_volume: 3
+            }),
+            failure_percentage: Some(FailurePercentage::at(0.85)),
+            ..OutlierConfig::default()
+        })
     );
     for (name, preset) in [
-        ("envoy", OutlierConfig::default().into()),
+        ("envoy", OutlierConfig::default()),
         ("istio", OutlierConfig::istio()),
         ("grpc", OutlierConfig::grpc()),
         ("nginx", OutlierConfig::nginx()),

@@ -1,6 +1,6 @@
 //! Circuit breakers: all keys and presets.
 
-use crate::{extended_layer, layer, ms};
+use crate::{layer, ms};
 use policy::config::{
     Alignment, BreakerConfig, Counts, EndOfOpen, Judged, Late, LayerConfig, Opens, Released, Scope,
     SlowCall, Window,
@@ -20,11 +20,7 @@ fn presets_equal_those_of_the_policy_crate() {
     assert_eq!(breaker("preset: polly"), BreakerConfig::polly());
     assert_eq!(breaker("preset: dotnet"), BreakerConfig::dotnet());
     assert_eq!(breaker("preset: hystrix"), BreakerConfig::hystrix());
-    let opossum = BreakerConfig::opossum().map(LayerConfig::CircuitBreaker);
-    assert_eq!(
-        extended_layer("circuit_breaker: {preset: opossum}"),
-        opossum
-    );
+    assert_eq!(breaker("preset: opossum"), BreakerConfig::opossum());
     assert_eq!(breaker("preset: cockatiel"), BreakerConfig::cockatiel());
     assert_eq!(
         breaker("preset: resilience4j"),
@@ -33,10 +29,10 @@ fn presets_equal_those_of_the_policy_crate() {
 }
 
 #[test]
-fn keys_set_options() {
-    let options = extended_layer("circuit_breaker: {opens: above, counts: started}").options;
+fn keys_say_what_counts_and_what_opens() {
+    let config = breaker("opens: above, counts: started");
     assert_eq!(
-        (options.opens, options.counts),
+        (config.opens, config.counts),
         (Opens::Above, Counts::Started)
     );
 }
@@ -80,6 +76,7 @@ fn keys_override_a_preset() {
             late: Late::Ignored,
             released: Released::Reopens,
             scope: Scope::Instance,
+            ..BreakerConfig::default()
         }
     );
     let other = breaker(

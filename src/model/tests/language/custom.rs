@@ -52,15 +52,7 @@ fn custom(layer: &str) -> Result<CustomConfig, String> {
         .with("recloser", make);
     let text = around_layers(&format!("[{{{layer}}}]"));
     match read_with(&text, "m.yaml", &SHELF, &[], &registry) {
-        Ok(mut loaded) => match loaded
-            .model
-            .policies
-            .remove(0)
-            .config
-            .layers
-            .remove(0)
-            .config
-        {
+        Ok(mut loaded) => match loaded.model.policies.remove(0).config.layers.remove(0) {
             LayerConfig::Custom(custom) => Ok(custom),
             other => panic!("{other:?}"),
         },

@@ -36,8 +36,8 @@ mod yaml;
 
 use clock::{Duration, Instant};
 use policy::config::{
-    Backoff, BalancerConfig, BreakerConfig, Discipline, Extended, FallbackConfig, Jitter,
-    LayerConfig, RetryBudget, RetryConfig, Scope, Span, Window, default_retry_on,
+    Backoff, BalancerConfig, BreakerConfig, Depositors, Discipline, FallbackConfig, Jitter,
+    LayerConfig, RetryBudget, RetryConfig, Scope, Window, default_retry_on,
 };
 use std::io;
 use stormglass_model::*;
@@ -116,10 +116,6 @@ fn distribution(text: &str) -> Distribution {
 }
 
 fn layer(text: &str) -> LayerConfig {
-    extended_layer(text).config
-}
-
-fn extended_layer(text: &str) -> Extended<LayerConfig> {
     model(&around_layers(&format!("[{text}]")))
         .policies
         .remove(0)
@@ -230,11 +226,11 @@ fn the_policies_of_a_whole_model() {
     assert_eq!(kinds, [("interactive", 4), ("browser", 1), ("bounded", 4)]);
     let interactive = &model.policies[0].config.layers;
     assert_eq!(
-        interactive[0].config,
+        interactive[0],
         LayerConfig::Fallback(FallbackConfig::default())
     );
     assert_eq!(
-        interactive[1].config,
+        interactive[1],
         LayerConfig::Retry(RetryConfig {
             attempts: 3,
             backoff: Backoff::Exponential {
@@ -247,13 +243,14 @@ fn the_policies_of_a_whole_model() {
             budget: Some(RetryBudget::Ratio {
                 ratio: 0.2,
                 min_per_second: 10.0,
-                ttl: Duration::from_secs(10)
+                ttl: Duration::from_secs(10),
+                depositors: Depositors::Calls
             }),
             ..RetryConfig::default()
         })
     );
     assert_eq!(
-        interactive[2].config,
+        interactive[2],
         LayerConfig::CircuitBreaker(BreakerConfig {
             window: Window::Count(100),
             failure_rate: 0.5,
@@ -265,10 +262,7 @@ fn the_policies_of_a_whole_model() {
             ..BreakerConfig::default()
         })
     );
-    assert_eq!(
-        interactive[3].config,
-        LayerConfig::Timeout(Span::Constant(ms(300)))
-    );
+    assert_eq!(interactive[3], LayerConfig::timeout(ms(300)));
 }
 
 #[test]

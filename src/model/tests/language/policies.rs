@@ -3,8 +3,8 @@
 use crate::{around_layers, layer, model, ms};
 use clock::Duration;
 use policy::config::{
-    Backoff, BreakerConfig, BulkheadConfig, FallbackConfig, Jitter, LayerConfig, RateAlgorithm,
-    RateLimitConfig, RetryBudget, Scope, SlowCall, Span, Window,
+    Backoff, BreakerConfig, BulkheadConfig, Depositors, FallbackConfig, Jitter, LayerConfig,
+    RateAlgorithm, RateLimitConfig, RetryBudget, Scope, SlowCall, Span, Window,
 };
 use policy::{Outcome, OutcomeSet};
 use stormglass_model::Distribution;
@@ -115,6 +115,7 @@ fn retries_and_their_defaults() {
                 ratio: 0.1,
                 min_per_second: 3.0,
                 ttl,
+                depositors: Depositors::Calls,
             },
         ),
         (
@@ -123,6 +124,7 @@ fn retries_and_their_defaults() {
                 ratio: 0.1,
                 min_per_second: 0.5,
                 ttl,
+                depositors: Depositors::Calls,
             },
         ),
         (
@@ -162,6 +164,7 @@ fn limits_fallbacks_and_their_defaults() {
             max_wait: ms(5),
             scope: Scope::Instance,
             keys: None,
+            ..RateLimitConfig::default()
         })
     );
     assert_eq!(
@@ -171,6 +174,7 @@ fn limits_fallbacks_and_their_defaults() {
             queue: 3,
             max_wait: Some(ms(5)),
             scope: Scope::Service,
+            ..BulkheadConfig::default()
         })
     );
     let queue = |text: &str| match layer(text) {
@@ -183,7 +187,8 @@ fn limits_fallbacks_and_their_defaults() {
     assert_eq!(
         layer("fallback: {on: [rejected]}"),
         LayerConfig::Fallback(FallbackConfig {
-            on: OutcomeSet::NONE.with(Outcome::Rejected)
+            on: OutcomeSet::NONE.with(Outcome::Rejected),
+            call: None
         })
     );
 }
@@ -193,15 +198,10 @@ fn timeouts_are_constant_or_drawn() {
     let drawn = model(&around_layers(
         "[{timeout: {exponential: {mean: 1s}}}, {timeout: 5ms}, {timeout: {uniform: {low: 0s, high: 1s}}}]",
     ));
-    let timeouts: Vec<_> = drawn.policies[0]
-        .config
-        .layers
-        .iter()
-        .map(|layer| &layer.config)
-        .collect();
-    assert_eq!(timeouts[0], &LayerConfig::Timeout(Span::Sampled(0)));
-    assert_eq!(timeouts[1], &LayerConfig::Timeout(Span::Constant(ms(5))));
-    assert_eq!(timeouts[2], &LayerConfig::Timeout(Span::Sampled(1)));
+    let timeouts: Vec<_> = drawn.policies[0].config.layers.iter().collect();
+    assert_eq!(timeouts[0], &LayerConfig::Timeout(Span::Sampled(0).into()));
+    assert_eq!(timeouts[1], &LayerConfig::timeout(ms(5)));
+    assert_eq!(timeouts[2], &LayerConfig::Timeout(Span::Sampled(1).into()));
     assert_eq!(
         drawn.policy_spans,
         [

@@ -71,6 +71,7 @@ fn all_rate_limits() {
                 max_wait: Duration::ZERO,
                 scope: Scope::Service,
                 keys: None,
+                ..RateLimitConfig::default()
             },
             "{text}"
         );
@@ -88,6 +89,7 @@ fn all_rate_limits() {
             max_wait: ms(5),
             scope: Scope::Instance,
             keys: Some(9),
+            ..RateLimitConfig::default()
         }
     );
 }
@@ -240,7 +242,8 @@ fn client_throttles() {
         LayerConfig::ClientThrottle(ClientThrottleConfig {
             k: 1.1,
             window: ms(10_000),
-            scope: Scope::Instance
+            scope: Scope::Instance,
+            ..ClientThrottleConfig::default()
         })
     );
 }

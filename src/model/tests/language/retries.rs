@@ -1,9 +1,9 @@
 //! Retries and hedges: presets, and every key that overrides them.
 
-use crate::{extended_layer, layer, ms};
+use crate::{layer, ms};
 use policy::config::{
-    AdaptiveRate, AllFailed, Backoff, HedgeConfig, HedgeDelay, Heed, Jitter, LayerConfig,
-    LayerOptions, Library, RetryBudget, RetryConfig, default_retry_on,
+    AdaptiveRate, AllFailed, Backoff, ClampRange, Depositors, HedgeConfig, HedgeDelay, Heed,
+    Jitter, LayerConfig, RetryBudget, RetryConfig, default_retry_on,
 };
 use policy::{Outcome, OutcomeSet};
 
@@ -12,10 +12,6 @@ fn retry(text: &str) -> RetryConfig {
         LayerConfig::Retry(retry) => retry,
         other => panic!("{other:?}"),
     }
-}
-
-fn options(text: &str) -> LayerOptions {
-    extended_layer(&format!("retry: {{{text}}}")).options
 }
 
 fn hedge(text: &str) -> HedgeConfig {
@@ -28,37 +24,27 @@ fn hedge(text: &str) -> HedgeConfig {
 #[test]
 fn presets_equal_those_of_the_policy_crate() {
     for (name, config) in [
-        (
-            "resilience4j",
-            Library::Resilience4j.with(RetryConfig::resilience4j()),
-        ),
-        ("polly", RetryConfig::polly().into()),
+        ("resilience4j", RetryConfig::resilience4j()),
+        ("polly", RetryConfig::polly()),
         ("dotnet", RetryConfig::dotnet()),
-        (
-            "spring_retry",
-            Library::SpringRetry.with(RetryConfig::spring_retry()),
-        ),
-        (
-            "spring_framework",
-            Library::SpringFramework.with(RetryConfig::spring_framework()),
-        ),
-        ("grpc", RetryConfig::grpc().into()),
-        ("envoy", RetryConfig::envoy().into()),
-        ("istio", RetryConfig::istio_extended()),
-        ("linkerd", RetryConfig::linkerd().into()),
+        ("spring_retry", RetryConfig::spring_retry()),
+        ("spring_framework", RetryConfig::spring_framework()),
+        ("grpc", RetryConfig::grpc()),
+        ("envoy", RetryConfig::envoy()),
+        ("istio", RetryConfig::istio()),
+        ("linkerd", RetryConfig::linkerd()),
         ("haproxy", RetryConfig::haproxy()),
         ("nginx", RetryConfig::nginx()),
-        ("cockatiel", RetryConfig::cockatiel().into()),
-        ("finagle", RetryConfig::finagle_extended()),
-        ("aws_legacy", RetryConfig::aws_legacy().into()),
-        ("aws_javascript", RetryConfig::aws_javascript().into()),
+        ("cockatiel", RetryConfig::cockatiel()),
+        ("finagle", RetryConfig::finagle()),
+        ("aws_legacy", RetryConfig::aws_legacy()),
+        ("aws_javascript", RetryConfig::aws_javascript()),
         ("aws_java", RetryConfig::aws_java()),
-        ("aws_standard", RetryConfig::aws_standard().into()),
-        ("aws_standard_2026", RetryConfig::aws_standard_2026().into()),
-        ("aws_adaptive", RetryConfig::aws_adaptive().into()),
+        ("aws_standard", RetryConfig::aws_standard()),
+        ("aws_standard_2026", RetryConfig::aws_standard_2026()),
+        ("aws_adaptive", RetryConfig::aws_adaptive()),
     ] {
-        let read = extended_layer(&format!("retry: {{preset: {name}}}"));
-        assert_eq!(read, config.map(LayerConfig::Retry), "{name}");
+        assert_eq!(retry(&format!("preset: {name}")), config, "{name}");
     }
 }
 
@@ -81,7 +67,7 @@ fn keys_override_a_preset() {
         RetryConfig {
             backoff: Backoff::Constant(ms(5)),
             retry_on: OutcomeSet::NONE.with(Outcome::Error),
-            heed: Heed::Clamp,
+            heed: Heed::Clamp(ClampRange::NEAR),
             throttled_initial: Some(ms(1000)),
             pause_when_exhausted: true,
             adaptive: Some(AdaptiveRate {
@@ -101,8 +87,8 @@ fn keys_override_a_preset() {
 
 #[test]
 fn keys_about_instances() {
-    let options = options("preset: nginx, repicks: 3, once_per_instance: false");
-    assert_eq!((options.repicks, options.once_per_instance), (3, false));
+    let config = retry("preset: nginx, repicks: 3, once_per_instance: false");
+    assert_eq!((config.repicks, config.once_per_instance), (3, false));
 }
 
 #[test]
@@ -116,7 +102,7 @@ fn refusals_of_both_sides_are_told_apart() {
 
 #[test]
 fn a_retry_may_go_to_another_instance() {
-    let repicks = |text: &str| options(text).repicks;
+    let repicks = |text: &str| retry(text).repicks;
     assert_eq!(repicks("attempts: 2"), 0);
     assert_eq!(repicks("attempts: 2, another: true"), 100);
     assert_eq!(repicks("preset: istio, another: false"), 0);
@@ -130,7 +116,15 @@ fn grpc_takes_more_than_five_attempts_as_five() {
 
 #[test]
 fn successes_can_earn_the_budget() {
-    let earned = |text: &str| options(text).deposit_on_success;
+    let earned = |text: &str| {
+        matches!(
+            retry(text).budget,
+            Some(RetryBudget::Ratio {
+                depositors: Depositors::Successes,
+                ..
+            })
+        )
+    };
     assert!(earned(
         "attempts: 2, budget: {ratio: 10%, counts: successes}"
     ));
@@ -146,7 +140,8 @@ fn all_budgets() {
         Some(RetryBudget::Ratio {
             ratio: 0.1,
             min_per_second: 10.0,
-            ttl: ms(60_000)
+            ttl: ms(60_000),
+            depositors: Depositors::Calls
         })
     );
     assert_eq!(
@@ -154,7 +149,8 @@ fn all_budgets() {
         Some(RetryBudget::Ratio {
             ratio: 0.1,
             min_per_second: 10.0,
-            ttl: ms(60_000)
+            ttl: ms(60_000),
+            depositors: Depositors::Successes
         })
     );
     assert_eq!(

@@ -1,7 +1,7 @@
 //! `--set`, and the places of keys.
 
 use crate::{constant_poisson, ms};
-use policy::config::{LayerConfig, Span};
+use policy::config::LayerConfig;
 use stormglass_model::{Abandoned, Distribution, Model, Set, Step, read};
 
 #[test]
@@ -13,7 +13,7 @@ fn sets_change_values_at_paths() {
             Err(report) => panic!("{report}"),
         }
     };
-    let attempts = |model: &Model| match &model.policies[0].config.layers[1].config {
+    let attempts = |model: &Model| match &model.policies[0].config.layers[1] {
         LayerConfig::Retry(retry) => retry.attempts,
         other => panic!("{other:?}"),
     };
@@ -29,10 +29,10 @@ fn sets_change_values_at_paths() {
         attempts(&changed(&["policies.interactive.1.retry.attempts=7"])),
         7
     );
-    let timeout = |model: &Model| model.policies[1].config.layers[0].config.clone();
+    let timeout = |model: &Model| model.policies[1].config.layers[0].clone();
     assert_eq!(
         timeout(&changed(&["policies.browser.timeout=3s"])),
-        LayerConfig::Timeout(Span::Constant(ms(3000)))
+        LayerConfig::timeout(ms(3000))
     );
     assert_eq!(
         changed(&["workloads.shoppers.arrivals.poisson.rate=400/s"]).workloads[0].source,

@@ -39,10 +39,30 @@ pub struct BreakerConfig {
     pub released: Released,
     /// The scope of its state.
     pub scope: Scope,
+    /// Whether exactly the `failure_rate` opens it, or only a greater one.
+    pub opens: Opens,
+    /// Which calls a window of time counts.
+    pub counts: Counts,
+    /// Opens at this number of failures in the window, in place of `failure_rate`. One failed probe then opens it again.
+    pub failure_count: Option<u32>,
+    /// Outcomes that count neither as failures nor as successes, and free their place as a probe.
+    pub ignore_on: OutcomeSet,
+    /// The factor for the open time whenever it opens again from half-open; finite, and at least 1.
+    pub open_factor: Option<f64>,
+    /// The longest open time.
+    pub max_open_for: Option<Duration>,
+    /// Whether it becomes half-open at the end of the open time, and not with the next call.
+    pub automatic_half_open: bool,
+    /// The longest time for which it is half-open. It then opens again.
+    pub max_half_open: Option<Duration>,
+    /// Whether it closes after `max_half_open` instead.
+    pub closes_after_max_half_open: bool,
+    /// The library whose edge cases apply.
+    pub library: Option<BreakerLibrary>,
 }
 
 impl Default for BreakerConfig {
-    /// Resilience4j's.
+    /// Resilience4j's numbers.
     fn default() -> Self {
         Self {
             window: Window::Count(100),
@@ -59,34 +79,32 @@ impl Default for BreakerConfig {
             late: Late::Counts,
             released: Released::GivesBack,
             scope: Scope::Service,
+            opens: Opens::At,
+            counts: Counts::Ended,
+            failure_count: None,
+            ignore_on: OutcomeSet::NONE,
+            open_factor: None,
+            max_open_for: None,
+            automatic_half_open: false,
+            max_half_open: None,
+            closes_after_max_half_open: false,
+            library: None,
         }
     }
 }
 
-/// The further settings of a circuit breaker. By default none has an effect.
-#[derive(Clone, Copy, PartialEq, Debug, Default)]
-#[non_exhaustive]
-pub struct BreakerOptions {
-    /// Opens at this number of failures in the window, in place of `failure_rate`. One failed probe then opens it again.
-    pub failure_count: Option<u32>,
-    /// Outcomes that count neither as failures nor as successes, and free their place as a probe.
-    pub ignore_on: OutcomeSet,
-    /// Whether a cancelled call is a failure. Takes precedence over [`Released`].
-    pub fails_when_released: bool,
-    /// The factor for the open time whenever it opens again from half-open; finite, and at least 1.
-    pub open_factor: Option<f64>,
-    /// The longest open time.
-    pub max_open_for: Option<Duration>,
-    /// Whether it becomes half-open at the end of the open time, and not with the next call.
-    pub automatic_half_open: bool,
-    /// The longest time for which it is half-open. It then opens again.
-    pub max_half_open: Option<Duration>,
-    /// Whether it closes after `max_half_open` instead.
-    pub closes_after_max_half_open: bool,
+/// A library whose breaker has behaviour that no setting describes.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum BreakerLibrary {
+    /// Resilience4j 2.4.
+    Resilience4j,
+    /// Hystrix 1.5.18.
+    Hystrix,
+    /// Alibaba Sentinel 1.8.
+    AlibabaSentinel,
+    /// gobreaker 2.4.
+    Gobreaker,
 }
-
-/// The factor is never NaN.
-impl Eq for BreakerOptions {}
 
 /// Whether the instant at which `open_for` ends still counts as open, or already as half-open.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -166,6 +184,8 @@ pub enum Released {
     Succeeds,
     /// It does not count, but reopens a half-open breaker (Hystrix).
     Reopens,
+    /// It counts as a call that has timed out (gobreaker, Alibaba Sentinel).
+    Fails,
 }
 
 /// Which calls are slow, and which share of them is too much.

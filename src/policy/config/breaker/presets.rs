@@ -2,9 +2,9 @@
 //! source.
 
 use super::{
-    Alignment, BreakerConfig, Counts, EndOfOpen, Judged, Late, Opens, Released, SlowCall, Window,
+    Alignment, BreakerConfig, BreakerLibrary, Counts, EndOfOpen, Judged, Late, Opens, Released,
+    SlowCall, Window,
 };
-use crate::config::{Extended, Library};
 use crate::outcome::Outcome;
 use clock::Duration;
 
@@ -13,8 +13,8 @@ impl BreakerConfig {
     /// Defaults of `CircuitBreakerConfig.java`, edge cases of `internal/CircuitBreakerStateMachine.java` and
     /// `internal/CircuitBreakerMetrics.java`.
     ///
-    /// Its `TIME_BASED` window of N seconds is [`Window::Time`] in N buckets. [`Library::Resilience4j`] adds its
-    /// remaining edge cases. The states that are set by hand are not implemented.
+    /// Its `TIME_BASED` window of N seconds is [`Window::Time`] in N buckets. The states that are set by hand
+    /// are not implemented.
     pub fn resilience4j() -> Self {
         Self {
             window: Window::Count(100),
@@ -32,6 +32,7 @@ impl BreakerConfig {
             alignment: Alignment::Epoch,
             late: Late::Counts,
             released: Released::GivesBack,
+            library: Some(BreakerLibrary::Resilience4j),
             ..Self::default()
         }
     }
@@ -80,8 +81,8 @@ impl BreakerConfig {
 
     /// opossum: more than 50 % of the calls that started in the last 10 s, however few; 30 s open, then one
     /// probe. Defaults of `lib/circuit.js` and `lib/status.js`. Its timeout of 10 s is a separate layer inside.
-    pub fn opossum() -> Extended<Self> {
-        let config = Self {
+    pub fn opossum() -> Self {
+        Self {
             window: Window::Time {
                 length: Duration::from_secs(10),
                 buckets: 10,
@@ -92,12 +93,10 @@ impl BreakerConfig {
             half_open_calls: 1,
             end_of_open: EndOfOpen::At,
             judged: Judged::OnFailure,
+            opens: Opens::Above,
+            counts: Counts::Started,
             ..Self::default()
-        };
-        Extended::<Self>::new(config, |options| {
-            options.opens = Opens::Above;
-            options.counts = Counts::Started;
-        })
+        }
     }
 
     /// cockatiel as in its documentation, since it has no defaults: five failures in a row, 10 s open, then one
@@ -117,8 +116,8 @@ impl BreakerConfig {
     /// Alibaba Sentinel's rule for the share of errors: more than 50 % of at least five calls in the current second; 10 s
     /// open, then one probe. The share and the open time have no default there. Defaults of `DegradeRule.java`, edge cases of
     /// `AbstractCircuitBreaker.java` and its two subclasses.
-    pub fn alibaba_sentinel() -> Extended<Self> {
-        let mut breaker = Library::AlibabaSentinel.with(Self {
+    pub fn alibaba_sentinel() -> Self {
+        Self {
             window: Window::Time {
                 length: Duration::from_secs(1),
                 buckets: 1,
@@ -127,26 +126,26 @@ impl BreakerConfig {
             open_for: Duration::from_secs(10),
             half_open_calls: 1,
             end_of_open: EndOfOpen::At,
+            opens: Opens::Above,
+            released: Released::Fails,
+            library: Some(BreakerLibrary::AlibabaSentinel),
             ..Self::default()
-        });
-        breaker.options.opens = Opens::Above;
-        breaker.options.breaker.fails_when_released = true;
-        breaker
+        }
     }
 
     /// gobreaker: six failures in a row, 60 s open, then one probe (`gobreaker.go`). A cancelled context is an error like
     /// any other. With a window of time, it stands for the usual `ReadyToTrip` that divides `TotalFailures` by `Requests`.
-    pub fn gobreaker() -> Extended<Self> {
-        let mut breaker = Library::Gobreaker.with(Self {
+    pub fn gobreaker() -> Self {
+        Self {
             window: Window::Consecutive(6),
             minimum_calls: 1,
             half_open_calls: 1,
             judged: Judged::OnFailure,
             late: Late::Ignored,
+            released: Released::Fails,
+            library: Some(BreakerLibrary::Gobreaker),
             ..Self::default()
-        });
-        breaker.options.breaker.fails_when_released = true;
-        breaker
+        }
     }
 
     /// Hystrix: 50 % of at least 20 calls in 10 s, evaluated every 500 ms; 5 s open, then one probe. Defaults
@@ -154,8 +153,8 @@ impl BreakerConfig {
     /// `metric/consumer/HealthCountsStream.java` (whose buckets are as long as the time between two
     /// evaluations, and count only when full) and `AbstractCommand.java`.
     ///
-    /// By itself it is close to version 1.5.12. With [`Library::Hystrix`] it is 1.5.18, the last release, which went back
-    /// to an earlier breaker. Refusals by a full thread pool are failures, as here.
+    /// It is version 1.5.18, the last release, which went back to an earlier breaker. Without its `library` it is close
+    /// to 1.5.12. Refusals by a full thread pool are failures, as here.
     pub fn hystrix() -> Self {
         Self {
             window: Window::Time {
@@ -173,6 +172,7 @@ impl BreakerConfig {
             alignment: Alignment::Epoch,
             late: Late::Counts,
             released: Released::Reopens,
+            library: Some(BreakerLibrary::Hystrix),
             ..Self::default()
         }
     }

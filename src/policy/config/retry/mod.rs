@@ -29,6 +29,28 @@ pub struct RetryConfig {
     pub pause_when_exhausted: bool,
     /// A rate of attempts that adapts to throttling (the AWS SDKs' adaptive mode).
     pub adaptive: Option<AdaptiveRate>,
+    /// How many more times the balancer is asked when it picks an instance that the call has tried (Envoy's
+    /// `previous_hosts` with `host_selection_retry_max_attempts`); 0: whatever it picks is taken. Has no effect around
+    /// a hedge.
+    pub repicks: u32,
+    /// Also limits the attempts to the number of instances (nginx, which passes a request to each server once).
+    pub once_per_instance: bool,
+    /// All attempts go to the instance of the first, at which the call keeps its place between them (HAProxy
+    /// without `option redispatch`). Takes precedence over `repicks`.
+    pub same_instance: bool,
+    /// The library whose way of computing a pause applies.
+    pub library: Option<RetryLibrary>,
+}
+
+/// A library that computes its pauses in a way that no setting describes.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum RetryLibrary {
+    /// Resilience4j 2.4.
+    Resilience4j,
+    /// Spring Retry 2.0.
+    SpringRetry,
+    /// Spring Framework 7.0.
+    SpringFramework,
 }
 
 impl Default for RetryConfig {
@@ -44,6 +66,10 @@ impl Default for RetryConfig {
             throttled_initial: None,
             pause_when_exhausted: false,
             adaptive: None,
+            repicks: 0,
+            once_per_instance: false,
+            same_instance: false,
+            library: None,
         }
     }
 }
@@ -65,9 +91,8 @@ pub enum Heed {
     /// gRPC: it replaces the delay and restarts the back-off; "never" ends the call (gRFC A6). As in grpc-go
     /// and gRPC's C-core, a delay only counts with a failure of `retry_on`; grpc-java retries after any.
     Replace,
-    /// It is the delay as far as [`LayerOptions::clamp`](super::LayerOptions::clamp) allows, and the back-off goes on growing; "never" is ignored.
-    /// With its default this is what the AWS SDKs of 2026 do.
-    Clamp,
+    /// It is the delay as far as the range allows, and the back-off goes on growing; "never" is ignored.
+    Clamp(ClampRange),
 }
 
 /// How far the server's delay may be from the back-off `b` with [`Heed::Clamp`].
@@ -80,16 +105,13 @@ pub struct ClampRange {
     pub longer: Duration,
 }
 
-impl Default for ClampRange {
-    fn default() -> Self {
-        Self {
-            shorter: false,
-            longer: Duration::from_secs(5),
-        }
-    }
-}
-
 impl ClampRange {
+    /// That of the AWS SDKs of 2026: at least the back-off, and at most 5 s more.
+    pub const NEAR: Self = Self {
+        shorter: false,
+        longer: Duration::from_secs(5),
+    };
+
     /// .NET's: the server's delay, whatever it is.
     pub const ANY: Self = Self {
         shorter: true,
@@ -175,6 +197,9 @@ pub enum Jitter {
     /// whatever their factor, which is 2 there; the most is applied to what was drawn
     /// (`RetryHelper.cs`).
     Polly,
+    /// Spring Retry's `random`: uniform from `b` to the next back-off. It needs [`RetryLibrary::SpringRetry`] and an
+    /// exponential back-off in whole milliseconds, and is `b` itself otherwise.
+    UpToNext,
 }
 
 /// What limits the retries over all calls of one scope.
@@ -189,6 +214,8 @@ pub enum RetryBudget {
         min_per_second: f64,
         /// How long a deposit is good; Finagle's default is 10 s.
         ttl: Duration,
+        /// Which calls make deposits.
+        depositors: Depositors,
     },
     /// A token bucket: a retry takes `cost`, a success returns `refund`, and every call adds `deposit` (the
     /// older AWS SDKs: capacity 500, cost 5, refund 1, deposit 0).
@@ -239,4 +266,14 @@ pub enum RetryBudget {
         /// The time over which the share is computed; `None`: since the start.
         window: Option<Duration>,
     },
+}
+
+/// Which calls make deposits in a [`RetryBudget::Ratio`].
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Depositors {
+    /// Each call, when it starts.
+    Calls,
+    /// Calls that succeed, as in Finagle's `RequeueFilter.scala` and tower's documentation. While nothing succeeds, only
+    /// the free retries are left.
+    Successes,
 }

@@ -3,8 +3,10 @@
 //! These stacks have their own names for failures. A status or an exception is mapped to the outcome that
 //! stands for it here; each preset documents the mapping.
 
-use super::{AdaptiveRate, Backoff, ClampRange, Heed, Jitter, RetryBudget, RetryConfig};
-use crate::config::Extended;
+use super::{
+    AdaptiveRate, Backoff, ClampRange, Depositors, Heed, Jitter, RetryBudget, RetryConfig,
+    RetryLibrary,
+};
 use crate::outcome::{Outcome, OutcomeSet};
 use clock::Duration;
 
@@ -26,6 +28,7 @@ impl RetryConfig {
             attempts: 3,
             backoff: Backoff::Constant(Duration::from_millis(500)),
             retry_on: any_failure(),
+            library: Some(RetryLibrary::Resilience4j),
             ..Self::default()
         }
     }
@@ -46,16 +49,15 @@ impl RetryConfig {
     /// jittered 2 s that doubles, or after the time in `Retry-After`. Statuses from 500 on, 408, 429, failed
     /// connections and timeouts are retried; a refusal by its own circuit breaker is not
     /// (`HttpRetryStrategyOptions.cs`, `HttpClientResiliencePredicates.cs`).
-    pub fn dotnet() -> Extended<Self> {
-        let config = Self {
+    pub fn dotnet() -> Self {
+        Self {
             attempts: 4,
             backoff: doubling(Duration::from_secs(2), Duration::MAX),
             jitter: Jitter::Polly,
             retry_on: callee_errors(),
-            heed: Heed::Clamp,
+            heed: Heed::Clamp(ClampRange::ANY),
             ..Self::default()
-        };
-        Extended::<Self>::new(config, |options| options.clamp = ClampRange::ANY)
+        }
     }
 
     /// Spring Framework 7's `@Retryable`, which counts retries: four attempts, 1 s apart, after any
@@ -63,6 +65,7 @@ impl RetryConfig {
     pub fn spring_framework() -> Self {
         Self {
             attempts: 4,
+            library: Some(RetryLibrary::SpringFramework),
             ..Self::spring_retry()
         }
     }
@@ -74,6 +77,7 @@ impl RetryConfig {
             attempts: 3,
             backoff: Backoff::Constant(Duration::from_secs(1)),
             retry_on: any_failure(),
+            library: Some(RetryLibrary::SpringRetry),
             ..Self::default()
         }
     }
@@ -123,21 +127,17 @@ impl RetryConfig {
     /// Istio: two retries with Envoy's back-off after `connect-failure`, `refused-stream`, `unavailable` and
     /// `cancelled`, without a limit over all calls: Istio sets Envoy's `max_retries` to the maximum. Defaults of
     /// `route/retry/retry.go` and `cluster_traffic_policy.go` in `pilot/pkg/networking/core`. For versions that
-    /// also retry any 503, add `error` and `rejected`. [`Self::istio_extended`] is closer to Istio.
+    /// also retry any 503, add `error` and `rejected`. A retry goes to an instance that has not been tried, for which
+    /// the balancer picks up to five times more.
     pub fn istio() -> Self {
         Self {
             attempts: 3,
             backoff: envoy_backoff(),
             jitter: Jitter::Full,
             retry_on: only(&[Outcome::Unavailable]),
+            repicks: 5,
             ..Self::default()
         }
-    }
-
-    /// [`Self::istio`], with retries that go to an instance that has not been tried, for which the balancer picks up to
-    /// five times more.
-    pub fn istio_extended() -> Extended<Self> {
-        Extended::<Self>::new(Self::istio(), |options| options.repicks = 5)
     }
 
     /// Linkerd with `retry.linkerd.io/http: 5xx`: one retry (`retry.linkerd.io/limit`) after 25 ms and up to as much
@@ -157,27 +157,25 @@ impl RetryConfig {
     /// connections (`retries`, `retry-on conn-failure`; `back_handle_st_cer` in `backend.c`). HAProxy avoids
     /// only the server that failed last, this preset all that have failed. Without the option, HAProxy tries
     /// the same server every second: `same_instance`.
-    pub fn haproxy() -> Extended<Self> {
-        let config = Self {
+    pub fn haproxy() -> Self {
+        Self {
             attempts: 4,
             retry_on: only(&[Outcome::Unavailable]),
+            repicks: 100,
             ..Self::default()
-        };
-        Extended::<Self>::new(config, |options| options.repicks = 100)
+        }
     }
 
     /// nginx's `proxy_next_upstream error timeout`: the next server at once, until each has had the request
     /// (`ngx_http_upstream_round_robin.c`). nginx does not pass on a POST that was already sent.
-    pub fn nginx() -> Extended<Self> {
-        let config = Self {
+    pub fn nginx() -> Self {
+        Self {
             attempts: 100,
             retry_on: only(&[Outcome::Timeout, Outcome::Unavailable]),
+            repicks: 100,
+            once_per_instance: true,
             ..Self::default()
-        };
-        Extended::<Self>::new(config, |options| {
-            options.repicks = 100;
-            options.once_per_instance = true;
-        })
+        }
     }
 
     /// cockatiel's `retry(handleAll, …)` as in its documentation: three retries with its `ExponentialBackoff`,
@@ -195,7 +193,7 @@ impl RetryConfig {
     /// Finagle's requeues: at once, for requests that no server has started (failed connections, and servers'
     /// nacks), within the default budget of 20 % of the calls and ten a second. One request takes at most a
     /// fifth of the balance (`RequeueFilter.scala`). A new client has a balance of a hundred, so that is
-    /// twenty, and here it is always twenty. [`Self::finagle_extended`] is closer to Finagle.
+    /// twenty, and here it is always twenty. Only calls that succeed deposit in the budget.
     pub fn finagle() -> Self {
         Self {
             attempts: 21,
@@ -204,14 +202,10 @@ impl RetryConfig {
                 ratio: 0.2,
                 min_per_second: 10.0,
                 ttl: Duration::from_secs(10),
+                depositors: Depositors::Successes,
             }),
             ..Self::default()
         }
-    }
-
-    /// [`Self::finagle`], and as in Finagle, only calls that succeed deposit in the budget.
-    pub fn finagle_extended() -> Extended<Self> {
-        Extended::<Self>::new(Self::finagle(), |options| options.deposit_on_success = true)
     }
 
     /// The AWS SDKs' standard mode: three attempts; `uniform(0, min(2^(n-1) s, 20 s))`; a quota of
@@ -251,7 +245,7 @@ impl RetryConfig {
                 timeout_cost: 10.0,
                 throttled_cost: 5.0,
             }),
-            heed: Heed::Clamp,
+            heed: Heed::Clamp(ClampRange::NEAR),
             throttled_initial: Some(Duration::from_millis(500)),
             ..Self::aws_standard()
         }
@@ -260,8 +254,8 @@ impl RetryConfig {
     /// The standard mode of the AWS SDK for Java 2: the first back-off is 100 ms, and 1 s after throttling;
     /// every retry takes 5; `Retry-After` is the minimum delay (`DefaultRetryStrategy.java`,
     /// `BaseRetryStrategy.java`).
-    pub fn aws_java() -> Extended<Self> {
-        let config = Self {
+    pub fn aws_java() -> Self {
+        Self {
             backoff: doubling(Duration::from_millis(100), Duration::from_secs(20)),
             budget: Some(RetryBudget::Aws {
                 capacity: 500.0,
@@ -269,11 +263,10 @@ impl RetryConfig {
                 timeout_cost: 5.0,
                 throttled_cost: 5.0,
             }),
-            heed: Heed::Clamp,
+            heed: Heed::Clamp(ClampRange::AT_LEAST),
             throttled_initial: Some(Duration::from_secs(1)),
             ..Self::aws_standard()
-        };
-        Extended::<Self>::new(config, |options| options.clamp = ClampRange::AT_LEAST)
+        }
     }
 
     /// boto3's `legacy` mode, its default: five attempts, `uniform(0, 2^(n-1) s)`, and no quota
@@ -304,7 +297,7 @@ impl RetryConfig {
                 timeout_cost: 14.0,
                 throttled_cost: 5.0,
             }),
-            heed: Heed::Clamp,
+            heed: Heed::Clamp(ClampRange::NEAR),
             throttled_initial: Some(Duration::from_secs(1)),
             ..Self::aws_standard()
         }

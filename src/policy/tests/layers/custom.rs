@@ -353,6 +353,7 @@ fn one_that_never_gives_up_ends_with_the_numbers_of_attempts() {
         queue: 0,
         max_wait: None,
         scope: Scope::Service,
+        ..BulkheadConfig::default()
     });
     let mut s = Scene::new(vec![retry(&for_ever), closed]);
     s.start(0);
@@ -369,6 +370,7 @@ fn a_limiter_of_others_lets_calls_wait() {
         max_wait: ms(0),
         scope: Scope::Service,
         keys: None,
+        ..RateLimitConfig::default()
     });
     let mut s = Scene::new(vec![custom(role, &[], |_| Ok(Box::<Metronome>::default()))]);
     assert_eq!(s.pipeline.layer_name(0), Some("rate_limit"));
@@ -384,7 +386,7 @@ fn a_limiter_of_others_lets_calls_wait() {
 
 #[test]
 fn one_that_is_given_up_between_two_runs_is_released() {
-    let timeout = LayerConfig::Timeout(Span::Constant(ms(3)));
+    let timeout = LayerConfig::timeout(ms(3));
     let mut s = Scene::new(vec![timeout, retry(&[])]);
     assert_eq!(s.start(0), [SetTimer(0, at(3)), Send(0)]);
     assert_eq!(s.end(1, 0, 0, Outcome::Error), [SetTimer(1, at(6))]);

@@ -132,7 +132,7 @@ fn hedge(attempts: u32, delay: u64) -> LayerConfig {
 }
 
 fn timeout(n: u64) -> LayerConfig {
-    LayerConfig::Timeout(Span::Constant(ms(n)))
+    LayerConfig::timeout(ms(n))
 }
 
 fn retry(attempts: u32, backoff: u64) -> LayerConfig {
@@ -149,6 +149,7 @@ fn bulkhead(max_concurrent: u32, queue: u32, scope: Scope) -> LayerConfig {
         queue,
         max_wait: None,
         scope,
+        ..BulkheadConfig::default()
     })
 }
 

@@ -92,7 +92,7 @@ fn retry(attempts: u32, backoff: Duration) -> LayerConfig {
 }
 
 fn timeout(n: u64) -> LayerConfig {
-    LayerConfig::Timeout(Span::Constant(ms(n)))
+    LayerConfig::timeout(ms(n))
 }
 
 use Action::*;
@@ -177,13 +177,17 @@ fn bulkhead(max_concurrent: u32, queue: u32, max_wait: Option<Duration>) -> Laye
         queue,
         max_wait,
         scope,
+        ..BulkheadConfig::default()
     })
 }
 
 #[test]
 fn a_fallback_answers_for_the_failures_in_its_set() {
     let on = [Outcome::Error].into_iter().collect();
-    let mut s = Scene::new(vec![LayerConfig::Fallback(FallbackConfig { on })]);
+    let mut s = Scene::new(vec![LayerConfig::Fallback(FallbackConfig {
+        on,
+        call: None,
+    })]);
     for (token, (inside, outside)) in [
         (Outcome::Error, Outcome::Degraded),
         (Outcome::Timeout, Outcome::Timeout),
@@ -288,6 +292,7 @@ fn without_an_instance_the_layers_per_instance_let_calls_pass() {
         queue: 0,
         max_wait: None,
         scope: Scope::Instance,
+        ..BulkheadConfig::default()
     };
     let mut s = Scene::new(vec![
         breaker(1, Scope::Instance),
@@ -346,6 +351,7 @@ fn a_rate_limit_lets_a_call_wait_for_its_token_or_refuses_it() {
         max_wait: ms(15),
         scope: Scope::Service,
         keys: None,
+        ..RateLimitConfig::default()
     })]);
     assert_eq!(s.start(0), [Send(0)]);
     assert_eq!(s.start(0), [SetTimer(0, at(10))]);
@@ -440,7 +446,7 @@ fn an_answer_or_a_timer_that_comes_too_late_is_nothing() {
 
 #[test]
 fn timers_say_whose_they_are() {
-    let sampled = LayerConfig::Timeout(Span::Sampled(7));
+    let sampled = LayerConfig::Timeout(Span::Sampled(7).into());
     let mut s = Scene::new(vec![timeout(10), sampled, retry(2, ms(1))]);
     assert_eq!(s.pipeline.is_constant_timeout(0), Some(ms(10)));
     assert_eq!(s.pipeline.is_constant_timeout(1), None);

@@ -89,6 +89,7 @@ fn bulkhead(queue: u32) -> LayerConfig {
         queue,
         max_wait: Some(Duration::from_millis(5)),
         scope: Scope::Service,
+        ..BulkheadConfig::default()
     })
 }
 
@@ -98,7 +99,7 @@ fn full() -> LayerConfig {
 }
 
 fn fallback(on: OutcomeSet) -> LayerConfig {
-    LayerConfig::Fallback(FallbackConfig { on })
+    LayerConfig::Fallback(FallbackConfig { on, call: None })
 }
 
 #[test]

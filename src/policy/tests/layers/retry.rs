@@ -197,7 +197,7 @@ fn a_pushback_is_ignored_by_default() {
 #[test]
 fn a_clamped_pushback_leaves_the_backoff_as_it_is() {
     let mut s = Scene::of(RetryConfig {
-        heed: Heed::Clamp,
+        heed: Heed::Clamp(ClampRange::NEAR),
         ..doubling(9)
     });
     s.env.0 = Pushback::Never;

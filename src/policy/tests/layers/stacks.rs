@@ -45,9 +45,9 @@ fn at(ms: u64) -> Instant {
 }
 
 impl Scene {
-    fn new(config: &ExtendedPolicy, times: u32) -> Self {
+    fn new(config: &PolicyConfig, times: u32) -> Self {
         Self {
-            pipeline: Pipeline::extended(config, INSTANCES),
+            pipeline: Pipeline::new(config, INSTANCES),
             env: Turns {
                 picks: 0,
                 times,
@@ -57,9 +57,9 @@ impl Scene {
         }
     }
 
-    fn of(retry: impl Into<Extended<RetryConfig>>, times: u32) -> Self {
-        let layers = vec![retry.into().map(LayerConfig::Retry)];
-        Self::new(&ExtendedPolicy { layers }, times)
+    fn of(retry: RetryConfig, times: u32) -> Self {
+        let layers = vec![LayerConfig::Retry(retry)];
+        Self::new(&PolicyConfig { layers }, times)
     }
 
     fn start(&mut self, ms: u64) -> Vec<Action> {
@@ -99,11 +99,11 @@ impl Scene {
 }
 
 /// Istio's retries without their back-off.
-fn istio() -> Extended<RetryConfig> {
-    RetryConfig::istio_extended().map(|preset| RetryConfig {
+fn istio() -> RetryConfig {
+    RetryConfig {
         backoff: Backoff::Constant(Duration::ZERO),
-        ..preset
-    })
+        ..RetryConfig::istio()
+    }
 }
 
 #[test]
@@ -124,8 +124,8 @@ fn nginx_passes_a_request_to_each_server_once() {
 
 #[test]
 fn the_standard_handler_of_dotnet_fails_at_once_while_its_breaker_is_open() {
-    let mut config = ExtendedPolicy::dotnet();
-    let LayerConfig::CircuitBreaker(breaker) = &mut config.layers[3].config else {
+    let mut config = PolicyConfig::dotnet();
+    let LayerConfig::CircuitBreaker(breaker) = &mut config.layers[3] else {
         panic!("{config:?}")
     };
     breaker.minimum_calls = 2;
@@ -145,10 +145,10 @@ fn the_standard_handler_of_dotnet_fails_at_once_while_its_breaker_is_open() {
 #[test]
 fn dotnet_waits_as_long_as_the_server_says_and_goes_on_with_its_backoff() {
     let mut scene = Scene::of(
-        RetryConfig::dotnet().map(|preset| RetryConfig {
+        RetryConfig {
             jitter: Jitter::None,
-            ..preset
-        }),
+            ..RetryConfig::dotnet()
+        },
         1,
     );
     scene.start(0);
@@ -164,10 +164,10 @@ fn dotnet_waits_as_long_as_the_server_says_and_goes_on_with_its_backoff() {
 #[test]
 fn the_sdk_for_java_waits_at_least_as_long_as_the_server_says() {
     for (says, waits) in [(60, 100), (30_000, 30_000)] {
-        let retry = RetryConfig::aws_java().map(|preset| RetryConfig {
+        let retry = RetryConfig {
             jitter: Jitter::None,
-            ..preset
-        });
+            ..RetryConfig::aws_java()
+        };
         let mut scene = Scene::of(retry, 1);
         scene.start(0);
         scene.env.pushback = Pushback::After(Duration::from_millis(says));
@@ -185,9 +185,10 @@ fn envoy_retries_an_overloaded_callee_but_not_its_own_limit() {
         queue: 0,
         max_wait: None,
         scope: Scope::Service,
+        ..BulkheadConfig::default()
     });
     let layers = vec![LayerConfig::Retry(RetryConfig::envoy()), own];
-    let mut scene = Scene::new(&PolicyConfig { layers }.into(), 1);
+    let mut scene = Scene::new(&PolicyConfig { layers }, 1);
     assert_eq!(scene.start(0), [Send(0)]);
     assert_eq!(scene.start(0), [Finish(Rejected)]);
 }
@@ -205,11 +206,12 @@ fn resilience4j_refuses_when_the_time_to_wait_is_over() {
             max_wait,
             scope: Scope::Service,
             keys: None,
+            ..RateLimitConfig::default()
         })
     };
     let of = |max_wait| {
         let layers = vec![limit(max_wait)];
-        Scene::new(&PolicyConfig { layers }.into(), 1)
+        Scene::new(&PolicyConfig { layers }, 1)
     };
     let mut scene = of(Duration::from_millis(1500));
     assert_eq!(scene.start(0), [Send(0)]);

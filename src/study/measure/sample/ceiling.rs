@@ -2,7 +2,7 @@
 
 use clock::Duration;
 use model::Model;
-use policy::config::{Backoff, Extended, Heed, Jitter, LayerConfig, RetryConfig, Span};
+use policy::config::{Backoff, Heed, Jitter, LayerConfig, RetryConfig};
 
 /// In milliseconds, a time that no request of this workload can exceed; infinite if none is known.
 pub fn latency_ceiling(model: &Model, workload: usize) -> f64 {
@@ -11,21 +11,17 @@ pub fn latency_ceiling(model: &Model, workload: usize) -> f64 {
     };
     let layers = model.policies[policy].config.layers.iter();
     // The call for a substitute begins after the policy has ended, so that no timeout of it applies.
-    if layers
-        .clone()
-        .any(|layer| layer.options.fallback_call.is_some())
-    {
+    if layers.clone().any(|layer| layer.fallback_call().is_some()) {
         return f64::INFINITY;
     }
     layers.rfold(f64::INFINITY, longest_call)
 }
 
 /// How long a call through a layer can take, if the layers inside of it take at most `inner`.
-fn longest_call(inner: f64, layer: &Extended<LayerConfig>) -> f64 {
-    let has_usual_pauses = layer.options.library.is_none() && !layer.options.jitters_up_to_next;
-    match &layer.config {
-        LayerConfig::Timeout(Span::Constant(limit)) => inner.min(limit.as_millis_f64()),
-        LayerConfig::Timeout(Span::Sampled(_))
+fn longest_call(inner: f64, layer: &LayerConfig) -> f64 {
+    match layer {
+        _ if let Some(limit) = layer.constant_timeout() => inner.min(limit.as_millis_f64()),
+        LayerConfig::Timeout(_)
         | LayerConfig::Fallback(_)
         | LayerConfig::CircuitBreaker(_)
         | LayerConfig::ConcurrencyLimit(_)
@@ -37,10 +33,10 @@ fn longest_call(inner: f64, layer: &Extended<LayerConfig>) -> f64 {
                     .max_wait
                     .map_or(f64::INFINITY, Duration::as_millis_f64)
         }
-        LayerConfig::RateLimit(limit) if has_usual_pauses => {
+        LayerConfig::RateLimit(limit) if limit.library.is_none() => {
             inner + limit.patience().as_millis_f64()
         }
-        LayerConfig::Retry(retry) if has_usual_pauses => {
+        LayerConfig::Retry(retry) if retry.library.is_none() => {
             f64::from(retry.attempts) * inner + longest_pauses(retry)
         }
         // At the latest, a copy is sent when the one before it has failed.

@@ -9,7 +9,7 @@ use crate::measure::windows::Windows;
 use crate::measure::within_run::is_steady;
 use clock::Duration;
 use model::Model;
-use policy::config::{LayerConfig, Span};
+use policy::config::LayerConfig;
 use stats::Histogram;
 use stats::Transient;
 use std::collections::BTreeMap;
@@ -220,10 +220,7 @@ fn is_near_a_limit(model: &Model, observed: &Observed) -> bool {
     let latencies = observed.workloads.iter().filter_map(|w| w.latency);
     let slowest = latencies.map(|times| times.max).fold(0.0, f64::max);
     let layers = model.policies.iter().flat_map(|p| &p.config.layers);
-    let timeouts = layers.filter_map(|layer| match layer.config {
-        LayerConfig::Timeout(Span::Constant(time)) => Some(time),
-        _ => None,
-    });
+    let timeouts = layers.filter_map(LayerConfig::constant_timeout);
     let mut waits = timeouts.chain(model.pools().map(|(_, pool)| pool.max_wait));
     let mut services = model.services.iter().zip(&observed.services);
     waits.any(|limit| 2.0 * slowest >= limit.as_millis_f64())

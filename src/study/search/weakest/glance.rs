@@ -73,7 +73,7 @@ impl Usual {
             busy,
             swings: layers.any(|it| {
                 matches!(
-                    it.config,
+                    it,
                     CircuitBreaker(_) | ConcurrencyLimit(_) | ClientThrottle(_)
                 )
             }),

@@ -14,7 +14,7 @@ use model::{
     VariableId,
 };
 use policy::Outcome;
-use policy::config::ExtendedPolicy;
+use policy::config::PolicyConfig;
 
 /// Index into [`Program::ops`].
 pub(crate) type Pc = u32;
@@ -180,7 +180,7 @@ pub(crate) struct Program {
     /// By revision, by endpoint.
     pub(crate) revisions: Vec<Vec<Pc>>,
     /// Policies that differ in a revision; they are numbered after those of the model.
-    pub(crate) revision_policies: Vec<ExtendedPolicy>,
+    pub(crate) revision_policies: Vec<PolicyConfig>,
     /// By revision: the number of each policy there.
     policy_numbers: Vec<Vec<PolicyId>>,
     /// While an endpoint is compiled: its `transaction` steps in earlier revisions that it has not used again.

@@ -29,13 +29,13 @@ fn outcomes() -> impl Strategy<Value = OutcomeSet> {
 }
 
 pub(crate) fn fallback() -> impl Strategy<Value = LayerConfig> {
-    outcomes().prop_map(|on| LayerConfig::Fallback(FallbackConfig { on }))
+    outcomes().prop_map(|on| LayerConfig::Fallback(FallbackConfig { on, call: None }))
 }
 
 pub(crate) fn timeout() -> impl Strategy<Value = LayerConfig> {
     prop_oneof![
-        span().prop_map(|d| LayerConfig::Timeout(Span::Constant(d))),
-        (1u32..120_000).prop_map(|source| LayerConfig::Timeout(Span::Sampled(source))),
+        span().prop_map(|d| LayerConfig::timeout(d)),
+        (1u32..120_000).prop_map(|source| LayerConfig::Timeout(Span::Sampled(source).into())),
     ]
 }
 
@@ -75,7 +75,8 @@ fn budget() -> impl Strategy<Value = Option<RetryBudget>> {
             RetryBudget::Ratio {
                 ratio,
                 min_per_second,
-                ttl
+                ttl,
+                depositors: Depositors::Calls
             }
         )),
         (tokens(), 0.5..5.0f64, 0.0..2.0f64).prop_map(|(capacity, cost, refund)| Some(
@@ -106,7 +107,11 @@ fn budget() -> impl Strategy<Value = Option<RetryBudget>> {
 }
 
 fn heed() -> impl Strategy<Value = Heed> {
-    prop_oneof![Just(Heed::Ignore), Just(Heed::Replace), Just(Heed::Clamp)]
+    prop_oneof![
+        Just(Heed::Ignore),
+        Just(Heed::Replace),
+        Just(Heed::Clamp(ClampRange::NEAR))
+    ]
 }
 
 /// Every back-off, jitter, budget, and whatever else a retry has.
@@ -133,6 +138,7 @@ pub(crate) fn retry() -> impl Strategy<Value = LayerConfig> {
             throttled_initial,
             pause_when_exhausted,
             adaptive,
+            ..RetryConfig::default()
         })
     })
 }
@@ -209,6 +215,7 @@ pub(crate) fn breaker() -> impl Strategy<Value = LayerConfig> {
             late,
             released,
             scope,
+            ..BreakerConfig::default()
         })
     })
 }
@@ -285,6 +292,7 @@ fn limit(
             max_wait,
             scope,
             keys,
+            ..RateLimitConfig::default()
         })
     })
 }
@@ -339,6 +347,7 @@ pub(crate) fn client_throttle() -> impl Strategy<Value = LayerConfig> {
             k,
             window: window.saturating_mul(10),
             scope,
+            ..ClientThrottleConfig::default()
         })
     })
 }
@@ -351,6 +360,7 @@ pub(crate) fn bulkhead() -> impl Strategy<Value = LayerConfig> {
                 queue,
                 max_wait,
                 scope,
+                ..BulkheadConfig::default()
             })
         },
     )
@@ -469,6 +479,7 @@ pub(crate) fn third_party() -> impl Strategy<Value = LayerConfig> {
         max_wait: Duration::from_secs(30),
         scope: Scope::Instance,
         keys: None,
+        ..RateLimitConfig::default()
     };
     let breaker = |window| BreakerConfig {
         window,
@@ -491,6 +502,7 @@ pub(crate) fn third_party() -> impl Strategy<Value = LayerConfig> {
         ratio: 0.3,
         min_per_second: 0.0,
         ttl: Duration::from_secs(60),
+        depositors: Depositors::Calls,
     };
     prop::sample::select(vec![
         layer("governor", Role::RateLimit(limit)),
@@ -541,6 +553,7 @@ pub(crate) fn whole_milliseconds() -> impl Strategy<Value = LayerConfig> {
             queue,
             max_wait: Some(wait),
             scope: Scope::Service,
+            ..BulkheadConfig::default()
         })
     });
     prop_oneof![
@@ -548,6 +561,6 @@ pub(crate) fn whole_milliseconds() -> impl Strategy<Value = LayerConfig> {
         retry,
         breaker(),
         bulkhead,
-        whole_span().prop_map(|d| LayerConfig::Timeout(Span::Constant(d))),
+        whole_span().prop_map(|d| LayerConfig::timeout(d)),
     ]
 }

@@ -62,8 +62,8 @@ pub(super) fn ejection(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
         };
         return Some(site.switch("add outlier ejection to", also, [set]));
     };
-    let never_ejects = today.options.rules == EjectionRules::Envoy
-        && !today.options.always_eject_one
+    let never_ejects = today.rules == EjectionRules::Envoy
+        && !today.always_eject_one
         && today.max_ejection * f64::from(service.max_instances()) < 1.0;
     let set = site.set(
         &format!("{}.max_ejection", ejection_key(site)),
