@@ -21,8 +21,8 @@ mod views;
 
 pub use language::doubts::{DOUBT, GUESSED_RATE, doubts};
 pub use language::experiment::{
-    Axis, Comparison, Constraint, Experiment, Replications, Sampling, Until, experiment_schema,
-    load_experiment, read_experiment,
+    Axis, Comparison, Constraint, Experiment, Replications, Sampling, StatedDesign, Until,
+    experiment_schema, load_experiment, read_experiment,
 };
 pub use language::file::{load, load_with, read, read_with};
 pub use language::load_level::{LoadLevel, unscaled};

@@ -6,7 +6,6 @@ use policy::Outcome;
 use policy::config::PolicyConfig;
 
 pub use crate::language::doubts::{INCOMPLETE, OPEN_QUESTION, incomplete};
-pub use crate::language::experiment::design::{StatedDesign, stated_design};
 pub use crate::language::experiment::scenario::{SCENARIO, model_of_cell, split_scenario};
 pub use crate::language::policies::effective::{effective_layers, layers_in};
 pub use crate::language::policies::element::CANCELS;
@@ -120,11 +119,6 @@ pub fn failover_voters(model: &Model, service: ServiceId) -> Option<ServiceId> {
 /// How long an acknowledged write takes to reach the standbys of a service, if the model says.
 pub fn standby_lag(model: &Model, service: ServiceId) -> Option<Duration> {
     model.service_options(service).standby_lag
-}
-
-/// By service: the share of its acknowledged writes that `slo.groups` allows it to lose.
-pub fn allowed_lost_writes(model: &Model) -> &[(ServiceId, f64)] {
-    &model.slo.losses.writes
 }
 
 /// The numbers of the faults that kill a primary's server, and leave its agent running.

@@ -180,9 +180,16 @@ pub(crate) fn checkout() -> RunRecord {
             workload: workload.into(),
             target,
             value: Some(value),
+            verdict: match (confidence, met) {
+                ("unclear", _) => study::record::Verdict::Unclear,
+                (_, true) => study::record::Verdict::Met,
+                (_, false) => study::record::Verdict::Missed,
+            },
+            doubt: None,
             met,
             confidence: confidence.to_owned().into(),
-            ..ObjectiveRecord::default()
+            degraded: None,
+            budget: None,
         };
     let mut record = RunRecord {
         queue_workloads: BTreeMap::new(),
@@ -239,6 +246,7 @@ pub(crate) fn checkout() -> RunRecord {
         violations: Vec::new(),
         topology: shop(),
         causes: Causes::default(),
+        clues: Default::default(),
         series: Series {
             window_s: 1.0,
             warmup_s: 30.0,

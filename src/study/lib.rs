@@ -53,19 +53,16 @@ pub use trials::run::{Options, run};
 pub use trials::split::{split, unsettled};
 pub use trials::time_limit::TimeLimit;
 pub use trials::trace;
-pub use trials::variant::{Variant, Variant as Replicator};
+pub use trials::variant::Variant;
 
 pub use diagnosis::content::diagnosis::*;
 pub use diagnosis::content::fix_table::*;
-pub use diagnosis::diagnose;
 pub use diagnosis::figure::Figure as IncidentFigure;
+pub use diagnosis::{diagnose, explain_and_diagnose};
 pub use measure::exhausted::{QUEUEING, SATURATED};
 pub use measure::figures::times::Statistic;
 pub use measure::key::{Figure, Kind, MetricKey};
-pub use measure::objectives::{
-    compliance::{at_stake, holds},
-    doubt::limit_note,
-};
+pub use measure::objectives::compliance::{at_stake, holds};
 pub use measure::recovery::falls_short;
 pub use measure::sample::latency_ceiling;
 pub use model::DOUBT;
@@ -86,9 +83,7 @@ pub use search::compare::{
     scenarios::{PlannedRow, ScenarioTable, TableColumn, TableRow},
     timeline::SettingTimeline,
 };
-pub use search::cure::{
-    Decision, confirm_triggers, diagnose_and_cure, with_border, with_given, with_profile,
-};
+pub use search::cure::{Decision, confirm_triggers, diagnose_and_cure, with_profile};
 pub use search::review::{
     forecast::{Forecast, ForecastFile, WorkloadForecast},
     growth::growth_rates,
@@ -101,66 +96,10 @@ pub use search::sweep::effects::{Effects, MetricEffects, NoEffects};
 pub use search::sweep::engine::check_metrics;
 pub use search::sweep::ranking::SweepRanking;
 pub use search::tune::policies::tune_policies;
-pub use search::weakest::record::{missed_as_written, single_points};
-pub use search::weakest::tipping::{
-    AsWritten, BlamedSetting, TippingDetail, TippingRelief, detail, unmeasured,
-};
+pub use search::weakest::tipping::{AsWritten, BlamedSetting, TippingRelief};
 pub use trials::changed::changed_paths;
 pub use trials::fairness::changes_conditions;
 pub use trials::ranking::{Criterion, Evidence, Lead, Placing, RankInput, Rationale, TradeOff};
-pub use trials::trace::follow::is_lost_in_network;
-
-/// Tells the host what is being done, in work whose number of runs is not known in advance.
-pub fn begin_open_part(progress: &crate::Progress, what: &str) {
-    progress.begin_open_part(what);
-}
-
-/// What the record of a stopped search says.
-pub fn why_stopped(progress: &crate::Progress) -> String {
-    progress.why_stopped()
-}
-
-/// The range of the capacity of an imported model, before it is sized.
-pub fn ranges_of(record: &crate::size::Size) -> Option<&crate::assumptions::Ranges> {
-    record.assumptions.as_ref()
-}
-
-/// Sets that range.
-pub fn set_ranges(record: &mut crate::size::Size, ranges: Option<crate::assumptions::Ranges>) {
-    record.assumptions = ranges;
-}
-
-/// Why the answer of `tune` is first. Each setting is given by its labels.
-pub fn decision_of(record: &crate::tune::Tune) -> Option<&Rationale<Vec<Option<String>>>> {
-    record.decision.as_ref()
-}
-
-/// The scenario of the model that ranks ahead of the answer of `tune`.
-pub fn better_scenario(record: &crate::tune::Tune) -> Option<&str> {
-    record.better_scenario.as_deref()
-}
-
-/// What stands beside the fixes in their table; `None` if none was sought, or in a folder of an older version.
-pub fn table_of(search: &crate::explain::CureSearch) -> Option<&FixTable> {
-    search.table.as_ref()
-}
-
-/// The user's own changes that are no fixes.
-pub fn declined(search: &crate::explain::CureSearch) -> &[crate::explain::Cure] {
-    &search.declined
-}
-
-/// The row of a fix in that table.
-pub fn row_of(fix: &crate::explain::Cure) -> &FixRow {
-    &fix.row
-}
-
-/// The explanation of a run and its diagnosis, for the work of one of them.
-pub fn explain_and_diagnose(
-    record: &crate::record::RunRecord,
-) -> (crate::explain::Explanation, Diagnosis) {
-    crate::diagnosis::explain_and_diagnose(record)
-}
 
 /// Explains a run from its record: what went wrong, and why. Nothing is simulated.
 pub mod explain {

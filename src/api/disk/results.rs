@@ -6,7 +6,6 @@ use crate::{Capacities, RankedComparison};
 use crate::{Progress, Render, RunResult, Set, SweepResult};
 use serde::Serialize;
 use std::path::{Path, PathBuf};
-use study::SweepDesign;
 use study::explain::Explanation;
 use study::folder::{SavedResult, migrated, read, read_record, read_result, results};
 use study::sweep::{Cell, CellStore, Outline};
@@ -166,7 +165,7 @@ impl Saved for SweepResult {
     const KIND: ResultKind = ResultKind::Sweep;
 
     fn records(&self) -> Vec<(&'static str, Contents<'_>)> {
-        let outline = SweepDesign::of(self.record()).beside(self.outline());
+        let outline = study::folder::sweep_file(self.outline());
         vec![
             (Self::KIND.file(), outline.into()),
             ("manifest.json", self.manifest().into()),
@@ -266,13 +265,7 @@ pub fn merge(
 ) -> Result<(Answer<SweepResult>, Destination), study::sweep::MergeError> {
     let (outline, results) = study::sweep::merge(folders)?;
     let destination = Destination::of_sweep(&outline);
-    let design = folders
-        .iter()
-        .find_map(|folder| SweepDesign::of_first_shard(&CellStore::new(folder)));
-    Ok((
-        SweepResult::answer(outline, design.unwrap_or_default(), results),
-        destination,
-    ))
+    Ok((SweepResult::answer(outline, results), destination))
 }
 
 impl SweepResult {
@@ -309,7 +302,7 @@ impl PlannedSweep {
         let is_wanted = |cell: &Cell| Outline::shard_of(cell.index, of) == shard;
         let answer = self.run(is_wanted, &store, progress)?;
         if !answer.stopped && answer.violations == 0 {
-            self.design.put_shard(&store, shard, of, self.outline())?;
+            store.put_shard(shard, of, self.outline())?;
         }
         Ok(answer)
     }

@@ -18,7 +18,7 @@ use study::TimeLimit;
 use study::advice::ModelFile;
 use study::cure::CurePlan;
 use study::explain::{CureOutcome, CureSearch, Explanation, Price};
-use study::{Decision, changes_conditions, with_border, with_given};
+use study::{Decision, changes_conditions};
 use study::{Diagnosis, confirm_triggers, diagnose, diagnose_and_cure, with_profile};
 
 request! {
@@ -249,10 +249,9 @@ impl ExplainRequest {
             confirm_triggers(&input.template, &loaded, &sets, run.record(), progress)?
         } else {
             let name = input.file.display().to_string();
-            let mut plan = with_given(
-                with_border(CurePlan::default(), verbose == Some(true)),
-                given,
-            );
+            let mut plan = CurePlan::default();
+            plan.has_border = verbose == Some(true);
+            plan.given = given;
             plan.as_assumed = self.run.as_assumed;
             let file = ModelFile::new(&name, &loaded, &sets);
             let (diagnosis, (mut cures, mut search)) = diagnose_and_cure(

@@ -80,7 +80,7 @@ impl Question for SizeRequest {
             if let Some(range) = &range {
                 let mut ranges = Ranges::untried(&[Assumed::new(&input.template, &sets, &loaded)]);
                 range.add_to(&mut ranges, None, &loaded);
-                study::set_ranges(&mut record, ranges);
+                record.assumptions = ranges;
             }
             if model::has_faults(&loaded.model) {
                 record.warnings.push(super::capacity::OWN_FAULTS.to_owned());

@@ -12,7 +12,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, PoisonError};
 use study::Options;
-use study::SweepDesign;
 use study::folder::{SavedResult, SweepFolder};
 use study::objectives::Compliance;
 use study::record::Estimate;
@@ -46,7 +45,6 @@ pub struct PlannedSweep {
     /// What is probably unintended in the model.
     pub warnings: Vec<Diagnostic>,
     plan: SweepPlan,
-    pub(crate) design: SweepDesign,
     doubts: Vec<String>,
     pub(crate) real_code: BTreeSet<String>,
     /// The model file, then the files that the models of the cells name.
@@ -108,13 +106,11 @@ impl PlannedSweep {
         let samples = Vec::from_iter(cells_with_new_words(outline).flat_map(model_of));
         let real_code = crate::real_code::of(models.iter().chain(&samples).map(|it| &it.model));
         let warnings = diagnostics(&unscaled);
-        let design = SweepDesign::new(&experiment).with_scenarios(&experiment, &template);
         let mut files = vec![experiment.model];
         files.append(&mut named.lock().unwrap_or_else(PoisonError::into_inner));
         Ok(Self {
             warnings,
             plan,
-            design,
             doubts,
             real_code,
             files,
@@ -140,7 +136,7 @@ impl PlannedSweep {
         Remaining {
             cells: missing.len(),
             runs: each.map(|each| missing.len() as u64 * u64::from(each)),
-            time: study::sweep::forecast_by_clock(plan, &missing, &options, progress),
+            time: study::sweep::forecast(plan, &missing, &options, progress),
         }
     }
 
@@ -166,7 +162,7 @@ impl PlannedSweep {
                 finished.put(cell)?;
             }
         }
-        let mut answer = SweepResult::answer(swept.outline, self.design.clone(), swept.finished);
+        let mut answer = SweepResult::answer(swept.outline, swept.finished);
         answer.warnings.clone_from(&self.warnings);
         Ok(answer)
     }
@@ -200,13 +196,9 @@ pub struct SweepResult(
 );
 
 impl SweepResult {
-    pub(crate) fn answer(
-        outline: Outline,
-        design: SweepDesign,
-        results: Vec<CellResult>,
-    ) -> Answer<Self> {
+    pub(crate) fn answer(outline: Outline, results: Vec<CellResult>) -> Answer<Self> {
         let violations = results.iter().map(|result| result.violations).sum();
-        let record = design.given_to(SweepRecord::new(&outline, results));
+        let record = SweepRecord::new(&outline, results);
         let (stopped, is_precise) = (outline.stopped.is_some(), record.imprecise() == 0);
         let result = Self(SweepFolder { outline, record });
         Answer {

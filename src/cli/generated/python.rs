@@ -7,7 +7,7 @@ use serde_json::Value;
 use std::any::TypeId;
 use std::collections::BTreeSet;
 use std::path::PathBuf;
-use study::{fit::Unknown, size::Varied};
+use study::{Knob, size::Varied};
 
 /// The width of lines that ruff accepts.
 const WIDTH: usize = 100;
@@ -245,7 +245,7 @@ fn python_type(flag: &Arg, schema: &Value, definitions: &Value) -> (String, Opti
     let is_path = parsed == TypeId::of::<PathBuf>();
     let is_duration = parsed == TypeId::of::<Written<PositiveDuration>>();
     let is_range =
-        parsed == TypeId::of::<Written<Varied>>() || parsed == TypeId::of::<Written<Unknown>>();
+        parsed == TypeId::of::<Written<Varied>>() || parsed == TypeId::of::<Written<Knob>>();
     let kind = schema["type"].as_str().or(schema["type"][0].as_str());
     let (hint, convert) = match kind.unwrap() {
         "boolean" => ("bool", None),

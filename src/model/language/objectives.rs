@@ -4,7 +4,7 @@ use crate::language::names::Names;
 use crate::language::quantity::{PositiveDuration, Ratio};
 use crate::language::reader::{NamedMap, Nullable, OptionalKey, Reader};
 use crate::language::shape::record;
-use crate::types::{AllowedLosses, LatencyQuantile, QuantileLimits, ServiceId, Slo, WorkloadSlo};
+use crate::types::{LatencyQuantile, QuantileLimits, ServiceId, Slo, WorkloadSlo};
 
 record! {
     /// The SLOs that a run is checked against.
@@ -130,10 +130,12 @@ pub(crate) fn resolve(slo: SloShape, has_orders: bool, names: &Names, cx: &mut R
         workloads: Vec::new(),
         queues: Vec::new(),
         completion: Vec::new(),
-        losses: AllowedLosses::default(),
+        wrong_orders: None,
+        lost_messages: Vec::new(),
+        lost_writes: Vec::new(),
     };
     if let Some(orders) = slo.orders {
-        resolved.losses.orders = orders.wrong.plain();
+        resolved.wrong_orders = orders.wrong.plain();
         resolved.completion = (orders.completion.as_ref()).map_or_else(Vec::new, |it| limits(it));
         if !has_orders {
             cx.problem(orders.span, "the model follows no orders")
@@ -152,7 +154,7 @@ pub(crate) fn resolve(slo: SloShape, has_orders: bool, names: &Names, cx: &mut R
                 cx.problem(name.span, "the SLO of a queue needs `delay` or `lost`");
             }
             (resolved.queues).extend(own.delay.map(|delay| (queue, limits(&delay.value))));
-            (resolved.losses.messages).extend(own.lost.map(|lost| (queue, lost.0)));
+            (resolved.lost_messages).extend(own.lost.map(|lost| (queue, lost.0)));
         }
     }
     let mut all = resolved.workloads.iter().map(|(_, own)| own);

@@ -115,7 +115,7 @@ pub(crate) fn read(tree: &Node, file_stem: &str, cx: &mut Reader<'_>) -> Option<
     let policies = policies::resolve(entries(root.policies), &names, cx);
     let services = services::resolve(entries(root.services), &names, cx);
     if let Some(groups) = groups {
-        slo.losses.writes = objectives::resolve_groups(groups.value, &names, cx);
+        slo.lost_writes = objectives::resolve_groups(groups.value, &names, cx);
     }
     let mut workloads = workloads::resolve(entries(root.workloads), &names, cx);
     let load = root.run.load.as_ref().map(|level| level.value);

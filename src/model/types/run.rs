@@ -87,34 +87,12 @@ pub struct Slo {
     pub queues: Vec<(QueueId, QuantileLimits)>,
     /// The maximum time until an order is complete, at each quantile.
     pub completion: QuantileLimits,
-    /// The shares of wrong orders and lost messages that are allowed.
-    pub losses: AllowedLosses,
-}
-
-/// The shares of orders and messages that may be lost, 0..=1. Where a model states none, any loss is harm.
-#[derive(Clone, PartialEq, Default)]
-#[non_exhaustive]
-pub struct AllowedLosses {
-    /// Orders that end half done, lost, duplicated or corrupt.
-    pub orders: Option<f64>,
-    /// By queue: messages that are dropped, expire or become dead letters.
-    pub messages: Vec<(QueueId, f64)>,
-    /// By service with a standby: acknowledged writes that failovers lose.
-    pub(crate) writes: Vec<(usize, f64)>,
-}
-
-/// Sweeps make the keys of their stored cells of this text, so it has `writes` only if a model states them.
-impl std::fmt::Debug for AllowedLosses {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let mut fields = f.debug_struct("AllowedLosses");
-        fields
-            .field("orders", &self.orders)
-            .field("messages", &self.messages);
-        if !self.writes.is_empty() {
-            fields.field("writes", &self.writes);
-        }
-        fields.finish()
-    }
+    /// The maximum share of orders that end half done, lost, duplicated or corrupt, 0..=1; `None`: any is harm.
+    pub wrong_orders: Option<f64>,
+    /// By queue: the maximum share of messages that are dropped, expire or become dead letters. In other queues, any is harm.
+    pub lost_messages: Vec<(QueueId, f64)>,
+    /// By service with a standby: the maximum share of acknowledged writes that failovers lose.
+    pub lost_writes: Vec<(usize, f64)>,
 }
 
 /// The objectives of one workload.

@@ -338,7 +338,7 @@ fn latency(value: Estimate) -> Cell {
 
 /// `p99 ≤ 150 ms`, `robots: availability ≥ 99.9 % over 30 days`.
 pub(crate) fn objective_text(record: &Capacity, objective: &Objective) -> String {
-    let is_default = record.warnings.contains(&study::limit_note(objective));
+    let is_default = record.default_limits.contains(objective);
     format!("{} {}", measured(record, objective), required(objective))
         + only_if(is_default, " (default limit)")
 }

@@ -109,6 +109,7 @@ pub(crate) fn record() -> Capacity {
         within: 0.02,
         precise: false,
         confidence: 0.95,
+        default_limits: Vec::new(),
         objectives: vec![objective()],
         cases: vec![case("", 1.0), case("node:a-1", 0.5)],
         warnings: vec!["at 10/s: the warm-up could not be told".into()],

@@ -7,7 +7,7 @@ use crate::media::{Error, File};
 use crate::units::{count, milliseconds};
 use study::explain::Explanation;
 use study::record::RunRecord;
-use study::{Border, Diagnosis, Kind, Symptom, Tail, TailPart, diagnose, table_of};
+use study::{Border, Diagnosis, Kind, Symptom, Tail, TailPart, diagnose};
 
 const MAX_ROWS: usize = 8;
 /// A part is drawn if it has this share of the time of either kind of request.
@@ -37,7 +37,7 @@ pub fn diagnosis_files(
     let holds = explanation
         .search
         .as_ref()
-        .and_then(|search| table_of(search)?.border.as_ref());
+        .and_then(|search| search.table.as_ref()?.border.as_ref());
     let mut files = Vec::new();
     for picture in tail.map(picture).into_iter().chain(holds.map(border)) {
         files.extend(slide::draw(&picture.with_source(&explanation.model), "")?.files());

@@ -13,7 +13,7 @@ use crate::words::slo::{harm, label_of};
 use itertools::{Itertools, chain};
 use study::explain::{Cure, CureOutcome, CureSearch, CuredFigure, Effort, Explanation, Price};
 use study::objectives::{Harm, Objective, Verdict};
-use study::{Screened, declined, holds, row_of, table_of};
+use study::{Screened, holds};
 
 /// More metrics of a fix are only in the JSON.
 const MAX_METRICS: usize = 3;
@@ -89,7 +89,7 @@ pub(super) fn write_short(cures: &[Cure], search: &CureSearch, doc: &mut Documen
     if let Some(first) = fixes.first() {
         doc.gap();
         // Users know their own change.
-        if row_of(first).name.is_none() {
+        if first.row.name.is_none() {
             write_edits(first, cures, doc);
         }
         let which = if fixes.len() > 1 { "the first" } else { "it" };
@@ -102,7 +102,7 @@ pub(super) fn write_short(cures: &[Cure], search: &CureSearch, doc: &mut Documen
     }
     if search.outcome == CureOutcome::Unfinished {
         doc.facts(&tried(search));
-    } else if declined(search).is_empty() && fixes.iter().all(|fix| row_of(fix).name.is_none()) {
+    } else if search.declined.is_empty() && fixes.iter().all(|fix| fix.row.name.is_none()) {
         doc.text(
             Role::Command,
             Tone::Faint,
@@ -159,7 +159,7 @@ fn other_slo(own: &CuredFigure, cure: &Cure) -> Option<String> {
 }
 
 fn rejected(search: &CureSearch) -> &[String] {
-    table_of(search).map_or(&[], |table| &table.rejected)
+    search.table.as_ref().map_or(&[], |table| &table.rejected)
 }
 
 /// Writes the heading. False if no fix is needed.
@@ -206,7 +206,7 @@ pub(crate) fn title(cure: &Cure) -> String {
         Effort::Platform => " (a platform change)",
         _ => " (a code change)",
     };
-    let yours = only_if(row_of(cure).name.is_some(), "your ");
+    let yours = only_if(cure.row.name.is_some(), "your ");
     capital(&format!("{yours}{}{effort}", cure.change))
 }
 
@@ -276,7 +276,7 @@ pub(crate) fn further(search: &CureSearch) -> [(&'static str, Vec<String>); 7] {
 
 /// Every change that the search has tried, by what it has done in its short runs.
 fn all_tried(search: &CureSearch) -> [(&'static str, Vec<String>); 3] {
-    let all = table_of(search).map_or(&[][..], |table| &table.tried);
+    let all = search.table.as_ref().map_or(&[][..], |table| &table.tried);
     let lists = [
         (Screened::Meets, "Tried in a short run, and met the SLOs"),
         (Screened::Helps, "Tried in a short run, and came closer"),
@@ -463,7 +463,7 @@ pub fn cure_files(it: &Explanation) -> Vec<File> {
     let experiment = it
         .search
         .as_ref()
-        .and_then(|search| table_of(search)?.experiment());
+        .and_then(|search| search.table.as_ref()?.experiment());
     cures
         .flat_map(|(cure, number)| advice::patches(&cure.advice, number))
         .chain(experiment.map(|text| File::new("today.yaml", text.into())))

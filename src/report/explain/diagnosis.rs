@@ -91,11 +91,11 @@ pub(crate) fn open_slos(diagnosis: &Diagnosis) -> Vec<&ObjectiveRecord> {
     let open = diagnosis
         .slo
         .iter()
-        .filter(|slo| slo.value.is_some() && (!slo.met || slo.verdict() != Verdict::Met));
-    let is_missed = |slo: &ObjectiveRecord| slo.verdict() == Verdict::Missed;
+        .filter(|slo| slo.value.is_some() && (!slo.met || slo.verdict != Verdict::Met));
+    let is_missed = |slo: &ObjectiveRecord| slo.verdict == Verdict::Missed;
     let has_miss = open.clone().any(is_missed);
     let open = open.filter(|slo| !has_miss || is_missed(slo));
-    Vec::from_iter(open.sorted_by_key(|slo| (slo.met, slo.verdict().strength())))
+    Vec::from_iter(open.sorted_by_key(|slo| (slo.met, slo.verdict.strength())))
 }
 
 fn headline(explanation: &Explanation, diagnosis: &Diagnosis, most: usize, doc: &mut Document) {
@@ -121,7 +121,7 @@ fn headline(explanation: &Explanation, diagnosis: &Diagnosis, most: usize, doc: 
                 target(slo)
             ),
         };
-        (slo.verdict() == Verdict::Missed, text)
+        (slo.verdict == Verdict::Missed, text)
     });
     let lost = diagnosis.incidents.iter().filter(|incident| {
         incident.symptom == Symptom::LostWrites

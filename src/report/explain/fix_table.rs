@@ -10,7 +10,7 @@ use crate::words::slo::label_of;
 use itertools::{Itertools, chain};
 use study::explain::{Cure, CureSearch};
 use study::objectives::{Objective, Verdict};
-use study::{Criterion, FixTable, Stress, StressResult, at_stake, declined, row_of, table_of};
+use study::{Criterion, FixTable, Stress, StressResult, at_stake};
 
 /// Below this share of a loss, readers see a difference.
 const MAX_SHARE_OF_LOSS: f64 = 0.9;
@@ -25,12 +25,16 @@ enum Row<'a> {
 
 /// The SLO that the table shows; `None` in a folder of an older version, which has only the lost work.
 pub(crate) fn stake(search: &CureSearch) -> Option<&Objective> {
-    Some(&at_stake(&table_of(search)?.today.first()?.slos)?.objective)
+    Some(&at_stake(&search.table.as_ref()?.today.first()?.slos)?.objective)
 }
 
 /// A table with these fixes, the best policy if they all add capacity, and the user's changes that are no fixes.
 pub(super) fn write(fixes: &[&Cure], search: &CureSearch, has_prices: bool, doc: &mut Document) {
-    let Some(table) = table_of(search).filter(|_| fixes.len() + declined(search).len() > 0) else {
+    let Some(table) = search
+        .table
+        .as_ref()
+        .filter(|_| fixes.len() + search.declined.len() > 0)
+    else {
         return;
     };
     let fixes = Vec::from_iter(fixes.iter().copied().chain(&search.partial));
@@ -38,13 +42,13 @@ pub(super) fn write(fixes: &[&Cure], search: &CureSearch, has_prices: bool, doc:
     let rows = Vec::from_iter(chain!(
         [Row::NoChange],
         numbered,
-        declined(search).iter().map(Row::Declined)
+        search.declined.iter().map(Row::Declined)
     ));
     let stake = stake(search);
     let cell = |row, column: usize| {
         let results = match row {
             Row::NoChange => &table.today,
-            Row::Fix(_, fix) | Row::Declined(fix) => &row_of(fix).results,
+            Row::Fix(_, fix) | Row::Declined(fix) => &fix.row.results,
         };
         results
             .get(column)
@@ -69,7 +73,7 @@ pub(super) fn write(fixes: &[&Cure], search: &CureSearch, has_prices: bool, doc:
         )
         .collect(),
         Row::Declined(fix) => Vec::from_iter(
-            row_of(fix)
+            fix.row
                 .objection
                 .iter()
                 .map(|why| format!("no fix, because {why}")),
@@ -148,7 +152,7 @@ fn lost_work(result: &StressResult) -> String {
 }
 
 fn ties(fix: &Cure) -> Option<String> {
-    listed(&row_of(fix).ties, usize::MAX, "; ")
+    listed(&fix.row.ties, usize::MAX, "; ")
         .map(|changes| format!("other changes that these runs cannot tell from it: {changes}"))
 }
 
@@ -156,7 +160,7 @@ fn ties(fix: &Cure) -> Option<String> {
 fn order(fixes: &[&Cure], table: &FixTable) -> String {
     let mut ranks = Vec::<Vec<usize>>::new();
     for (number, fix) in (1..).zip(fixes) {
-        match ranks.last_mut().filter(|_| row_of(fix).is_tied) {
+        match ranks.last_mut().filter(|_| fix.row.is_tied) {
             Some(rank) => rank.push(number),
             None => ranks.push(vec![number]),
         }
@@ -176,7 +180,7 @@ fn order(fixes: &[&Cure], table: &FixTable) -> String {
     let reason = (1..)
         .zip(&fixes[1.min(fixes.len())..])
         .find_map(|(above, fix)| {
-            let (row, number) = (row_of(fix), above + 1);
+            let (row, number) = (&fix.row, above + 1);
             let is_visible = |it: &Criterion| matches!(it, Criterion::Slos | Criterion::Shortfall);
             let behind = row
                 .behind
@@ -193,8 +197,8 @@ fn order(fixes: &[&Cure], table: &FixTable) -> String {
 
 /// A row of that table in one line.
 pub(crate) fn in_words(fix: &Cure, search: &CureSearch) -> Option<String> {
-    let (table, stake) = table_of(search).zip(stake(search))?;
-    let each = row_of(fix).results.iter().map(|result| {
+    let (table, stake) = search.table.as_ref().zip(stake(search))?;
+    let each = fix.row.results.iter().map(|result| {
         let (text, _) = slo_cell(stake, &result.slos);
         format!("{text} ({})", heading(result.condition, table))
     });

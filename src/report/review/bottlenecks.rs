@@ -3,8 +3,8 @@
 use super::words::{self, resource, whole_percent};
 use crate::units::listed;
 use itertools::Itertools;
+use study::PurchasedUnit;
 use study::review::{Case, Fill, Review};
-use study::{PurchasedUnit, timeline_of};
 
 /// A resource, and what a loss leaves of it.
 pub(super) struct Bottleneck<'a> {
@@ -20,13 +20,13 @@ pub(super) struct Bottleneck<'a> {
 
 /// The kind of loss that [`all`] describes; `None` with everything up.
 pub(super) fn loss(record: &Review) -> Option<&'static str> {
-    timeline_of(record)?.fills.first()?;
+    record.timeline.as_ref()?.fills.first()?;
     Some(record.plan.as_ref()?.survives?.name())
 }
 
 /// Whether the workloads have forecasts of their own, so that a load says something only together with its month.
 pub(super) fn is_mixed(record: &Review) -> bool {
-    timeline_of(record).is_some_and(|plan| {
+    record.timeline.as_ref().is_some_and(|plan| {
         plan.months
             .iter()
             .any(|month| month.capacity_today.is_some())
@@ -35,7 +35,7 @@ pub(super) fn is_mixed(record: &Review) -> bool {
 
 /// The first to run out comes first.
 pub(super) fn all(record: &Review) -> Vec<Bottleneck<'_>> {
-    let timeline = timeline_of(record);
+    let timeline = record.timeline.as_ref();
     let purchases = timeline.iter().flat_map(|it| &it.purchases);
     let more_nodes = purchases.filter(|it| {
         it.amount

@@ -5,8 +5,8 @@ use super::words::{self, load, times};
 use crate::units::{listed, objective_name, required, three_digits};
 use crate::words::{by_key, capital};
 use itertools::{Itertools, chain};
+use study::PurchasedUnit;
 use study::review::Review;
-use study::{PurchasedUnit, timeline_of};
 
 /// The most workloads whose forecasts are named one by one.
 const NAMED_WORKLOADS: usize = 4;
@@ -35,7 +35,10 @@ pub(super) fn slos(record: &Review) -> Option<String> {
 
 /// All but those of the study of resilience.
 pub(super) fn warnings(record: &Review) -> impl Iterator<Item = String> {
-    let of_risks = timeline_of(record).map_or(&[][..], |it| &it.warnings_of_risks);
+    let of_risks = record
+        .timeline
+        .as_ref()
+        .map_or(&[][..], |it| &it.warnings_of_risks);
     let own = record
         .warnings
         .iter()

@@ -5,7 +5,6 @@ use crate::units::{listed, three_digits};
 use itertools::{Itertools, chain};
 use std::ops::Range;
 use study::review::{Level, LoadRow, Review};
-use study::timeline_of;
 
 pub(super) const YEAR: usize = 12;
 /// No growth is steady for more months.
@@ -30,13 +29,15 @@ pub(super) fn span(record: &Review, months: Range<usize>) -> String {
 /// `in Mar 2027`: the first month whose demand is beyond a load that is reached after so many months.
 pub(super) fn when(record: &Review, months: f64) -> String {
     // A peak may come again, so the growth alone gives no date beyond the horizon.
-    let seasonal = timeline_of(record)
+    let seasonal = record
+        .timeline
+        .as_ref()
         .filter(|timeline| timeline.months.iter().any(|month| month.peak.is_some()));
     let horizon = seasonal.map(|timeline| timeline.budgeted() - 1);
     match months {
         ..=0.0 if record.start.is_none() => "now".to_owned(),
         // Folders without a timeline name the month in which the load is reached, and so must their reports.
-        ..=MAX_MONTHS if record.plan.is_some() && timeline_of(record).is_none() => {
+        ..=MAX_MONTHS if record.plan.is_some() && record.timeline.is_none() => {
             format!("in {}", month(record, months as usize))
         }
         _ if let Some(last) = horizon.filter(|last| months > *last as f64) => {
@@ -49,7 +50,7 @@ pub(super) fn when(record: &Review, months: f64) -> String {
 
 /// The load of each month that is budgeted; `None` without a forecast.
 pub(super) fn demand(record: &Review) -> Option<Vec<f64>> {
-    if let Some(timeline) = timeline_of(record) {
+    if let Some(timeline) = &record.timeline {
         let loads = Vec::from_iter(
             timeline.months[..timeline.budgeted()]
                 .iter()
@@ -75,7 +76,10 @@ pub(super) fn demand(record: &Review) -> Option<Vec<f64>> {
 pub(super) fn horizon(record: &Review) -> String {
     match (demand(record), record.loads.last().map(|row| row.level)) {
         (Some(loads), _) => {
-            let count = timeline_of(record).map_or(loads.len(), |timeline| timeline.months.len());
+            let count = record
+                .timeline
+                .as_ref()
+                .map_or(loads.len(), |timeline| timeline.months.len());
             format!("in {}", month(record, count - 1))
         }
         (None, Some(Level::More)) => "at +50 % load".to_owned(),
@@ -103,7 +107,9 @@ pub(super) fn forecast(record: &Review) -> Option<String> {
             )
         });
     };
-    let months = timeline_of(record)
+    let months = record
+        .timeline
+        .as_ref()
         .into_iter()
         .flat_map(|timeline| &timeline.months)
         .enumerate();
@@ -142,7 +148,7 @@ pub(super) fn forecast(record: &Review) -> Option<String> {
 
 /// `column “peak” of demand.csv, Jan 2027 to Jun 2027`.
 pub(super) fn source(record: &Review) -> Option<String> {
-    let timeline = timeline_of(record)?;
+    let timeline = record.timeline.as_ref()?;
     let (column, file) = (
         timeline.demand_column.as_ref()?,
         timeline.demand_file.as_ref()?,

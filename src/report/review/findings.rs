@@ -9,7 +9,6 @@ use crate::weakest::rates;
 use crate::words::capital;
 use itertools::Itertools;
 use study::Unit;
-use study::has_skipped_risks;
 use study::review::{Measurements, Overload, Review, ReviewOutcome, SLOWER, Trouble};
 
 /// Everything that rests on the capacity.
@@ -50,7 +49,7 @@ pub(super) fn capacity(record: &Review, doc: &mut Document) {
 /// What was simulated comes before what was estimated or assumed.
 pub(super) fn others(record: &Review, doc: &mut Document) {
     objectives(record, doc);
-    if !has_skipped_risks(record) {
+    if !record.skipped_risks {
         dependencies(record, doc);
         overload(record, doc);
         downtime(record, doc);

@@ -4,15 +4,14 @@ use super::{costs, words};
 use crate::units::{joined, only_if};
 use itertools::{Itertools, chain};
 use study::review::{Concern, Headroom, Recommendation, Review, ReviewOutcome};
-use study::{is_optional, timeline_of};
 
 /// Those that the timeline does not show, the optional ones last.
 pub(super) fn all(record: &Review) -> Vec<&Recommendation> {
     let others = record
         .recommendations
         .iter()
-        .filter(|fix| fix.against != Concern::Capacity || timeline_of(record).is_none());
-    others.sorted_by_key(|fix| is_optional(fix)).collect()
+        .filter(|fix| fix.against != Concern::Capacity || record.timeline.is_none());
+    others.sorted_by_key(|fix| fix.is_optional).collect()
 }
 
 /// Why nothing is recommended.

@@ -4,7 +4,6 @@ use super::dates;
 use super::words::{self, times};
 use crate::units::{only_if, seconds};
 use study::review::{Case, Review};
-use study::{outages_of, timeline_of};
 
 /// The highest steady load that meets the SLOs, once a loss has been noticed and autoscalers have acted.
 pub(super) struct Limit {
@@ -115,7 +114,7 @@ pub(super) fn transition(record: &Review) -> Option<String> {
             outcome.unwrap_or_default()
         ));
     }
-    let recovery = timeline_of(record)?.recovery.as_ref()?;
+    let recovery = record.timeline.as_ref()?.recovery.as_ref()?;
     Some(format!(
         "With {}, today's system takes about {} to recover. The capacity and the plan are for the time after that.",
         words::lost(&recovery.without),
@@ -125,9 +124,7 @@ pub(super) fn transition(record: &Review) -> Option<String> {
 
 /// `recovers in about 45 s`, for a loss with which the SLOs are missed at today's peak.
 pub(super) fn recovery(record: &Review, case: Case) -> Option<String> {
-    let outage = outages_of(record)
-        .iter()
-        .find(|outage| outage.case == case)?;
+    let outage = record.outages.iter().find(|outage| outage.case == case)?;
     match outage.lasts_s {
         Some(..=0.0) => None,
         Some(time) => Some(format!("recovers in about {}", rough_time(time, f64::ceil))),

@@ -11,7 +11,7 @@ use std::ops::Range;
 use study::review::{self, Case, Footprint, Need, Review};
 use study::{
     NotSizedReason, PartitionedConsumer, PlanTimeline, PlannedMonth, Purchase, PurchaseReason,
-    PurchasedAmount, PurchasedUnit, timeline_of,
+    PurchasedAmount, PurchasedUnit,
 };
 
 pub(super) struct Plan<'a> {
@@ -59,8 +59,10 @@ fn is_active(purchase: &Purchase, month: usize) -> bool {
 impl<'a> Plan<'a> {
     pub(super) fn of(record: &'a Review) -> Option<Self> {
         let ends = record.plan.as_ref()?;
-        let timeline =
-            timeline_of(record).map_or_else(|| Cow::Owned(two_steps(record, ends)), Cow::Borrowed);
+        let timeline = record
+            .timeline
+            .as_ref()
+            .map_or_else(|| Cow::Owned(two_steps(record, ends)), Cow::Borrowed);
         (!timeline.months.is_empty()).then_some(Self {
             record,
             ends,

@@ -14,7 +14,6 @@ use crate::words::capital;
 use maud::{Markup, html};
 use study::advice::Advice;
 use study::review::{Concern, Recommendation, Review, Together};
-use study::{advice_of_all, has_skipped_risks, is_optional};
 
 pub(super) fn write(record: &Review, doc: &mut Document) {
     doc.section("recommendations", "Recommendations");
@@ -30,7 +29,7 @@ pub(super) fn write(record: &Review, doc: &mut Document) {
         slide.write(doc);
     }
     doc.heading("The changes");
-    if has_skipped_risks(record) {
+    if record.skipped_risks {
         doc.say("No fixes were sought, because of `--no-risks`.");
         if !record.advice.settings.is_empty() {
             doc.embed(advice(&record.advice));
@@ -46,7 +45,7 @@ pub(super) fn write(record: &Review, doc: &mut Document) {
     }
     if let Some(all) = &record.together {
         together(record, all, doc);
-        doc.embed(advice(advice_of_all(record)));
+        doc.embed(advice(record.advice_of_all()));
     }
     Table::of(&record.not_recommended)
         .id("tried")
@@ -68,7 +67,7 @@ fn recommendation(record: &Review, it: &Recommendation) -> Markup {
         b { (prose(&capital(unabridged.as_ref().unwrap_or(&it.change)))) }
         dl.why {
             dt { "effect" } dd { (prose(&fixes::effect(record, it))) @if let Some(interval) = words::interval(it) { " " small.soft { "(" (interval) ")" } } }
-            dt { "cost" } dd { (fixes::cost(record, it)) @if is_optional(it) { "; optional" } }
+            dt { "cost" } dd { (fixes::cost(record, it)) @if it.is_optional { "; optional" } }
             @if let Some(values) = not_if { dt { "unless" } dd { (prose(&values)) ": with that instead of the assumed value, it helps less than half as much" } }
         }
         (advice(&it.advice))

@@ -9,8 +9,8 @@ use crate::style::Tone;
 use crate::units::{joined, listed, only_if, plural, quoted, significant};
 use crate::words::capital;
 use itertools::{Itertools, chain};
+use study::PurchasedUnit;
 use study::review::{Case, Concern, LoadRow, Review, ReviewOutcome};
-use study::{PurchasedUnit, studied_at, timeline_of};
 
 /// A large number, and what it means.
 pub(crate) struct Tile {
@@ -39,7 +39,7 @@ pub(crate) fn headline(record: &Review) -> (Tone, String) {
         ReviewOutcome::Unfinished => {
             "the review was stopped: it has only the parts that were finished".to_owned()
         }
-        _ if studied_at(record).is_some() => format!(
+        _ if record.studied_at.is_some() => format!(
             "{}the system is overloaded{at}",
             only_if(range.is_some(), "as assumed, ")
         ),
@@ -250,9 +250,7 @@ pub(crate) fn concerns(record: &Review) -> Vec<String> {
 
 /// No fault costs as much as what fails all year.
 fn fails_without_faults(record: &Review) -> Option<String> {
-    let (workload, share) = record
-        .calm_loss()
-        .filter(|_| studied_at(record).is_none())?;
+    let (workload, share) = record.calm_loss().filter(|_| record.studied_at.is_none())?;
     Some(format!(
         "{} of the requests of `{workload}` fail today without any fault",
         whole_percent(share)
@@ -356,7 +354,10 @@ pub(super) fn capacity(record: &Review) -> Option<Tile> {
         )
     });
     let date = planned.as_ref().and_then(|limit| limit.months).map(|left| {
-        let month = timeline_of(record).and_then(|plan| plan.months.get(left as usize));
+        let month = record
+            .timeline
+            .as_ref()
+            .and_then(|plan| plan.months.get(left as usize));
         match month.and_then(|month| month.capacity_today) {
             Some(then) => format!(
                 "{} it is {}, and exceeded",

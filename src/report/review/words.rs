@@ -4,13 +4,13 @@ use crate::style::Tone;
 use crate::units::{amount, plural, seconds, significant, three_digits};
 use itertools::Itertools;
 use study::capacity::{Bottleneck, Limit, Resource};
+use study::is_short;
 use study::objectives::{Harm, Objective, Verdict};
 use study::review::{
     CapacityAfterLoss, Case, Cell, Concern, Effect, Fill, Footprint, Measurements, NodesAtPeak,
     NotRecommended, Overload, Recommendation, Rejection, Retries, Review, SURGE,
 };
 use study::size::Trial;
-use study::{is_short, studied_at};
 
 /// A smaller share of requests is noise, and so is a smaller factor of a latency.
 pub(super) const MIN_SHARE: f64 = 0.01;
@@ -119,7 +119,7 @@ pub(super) fn has_autoscalers(record: &Review) -> bool {
 
 /// The load at which faults and fixes were studied.
 pub(super) fn studied(record: &Review) -> String {
-    studied_at(record).map_or("at its peak".to_owned(), |rate| {
+    record.studied_at.map_or("at its peak".to_owned(), |rate| {
         format!("at {}, since the peak overloads it", load(rate))
     })
 }

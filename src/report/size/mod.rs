@@ -16,7 +16,6 @@ use crate::words::search::{assumed_stateless, is_default_limit, measured, other_
 use itertools::Itertools;
 use study::advice::Advice;
 use study::objectives::{ObjectiveVerdict, Verdict};
-use study::ranges_of;
 use study::size::{Cores, Dependence, Remedy, Size, SizeOutcome, SizedValue, Trial};
 
 /// [`size_document`] for the terminal.
@@ -34,7 +33,7 @@ pub fn size_document(record: &Size) -> Document {
     Document::write(|doc| {
         doc.title(&title(record));
         let mut answer = headline(record);
-        if lead(ranges_of(record), doc) {
+        if lead(record.assumptions.as_ref(), doc) {
             answer = (Tone::Warning, format!("as assumed: {}", answer.1));
         }
         doc.verdict(answer, &details(record));
@@ -64,7 +63,7 @@ pub fn size_document(record: &Size) -> Document {
                 .column("limit", |it| changed(it.limit))
                 .write(doc);
         }
-        if open_bottleneck(ranges_of(record)).is_none() {
+        if open_bottleneck(record.assumptions.as_ref()).is_none() {
             to_try(advice(record), doc);
         }
         doc.facts(&facts(record));
@@ -270,9 +269,9 @@ fn doubt(trial: &Trial) -> String {
     let unsure = "met on average, but not with 95 % confidence";
     let all = trial.objectives.iter();
     let mut unclear = all.filter(|it| it.verdict == Verdict::Unclear);
-    match unclear.find_map(|it| Some((it, it.doubt.as_ref()?))) {
+    match unclear.find_map(|it| Some((it, it.doubt.as_ref()?.to_string()))) {
         Some((one, why)) if one.value.mean.is_none() => format!("not met: {why}"),
-        Some((_, why)) => format!("{unsure}: {}", why.split(';').next().unwrap_or(why)),
+        Some((_, why)) => format!("{unsure}: {}", why.split(';').next().unwrap_or(&why)),
         None => unsure.to_owned(),
     }
 }

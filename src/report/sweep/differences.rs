@@ -6,9 +6,9 @@ use crate::style::Tone;
 use crate::units::amount::Amount;
 use crate::words::shorten::broken;
 use itertools::Itertools;
+use study::CellDifference;
 use study::compare::Verdict;
 use study::sweep::{Outline, SweepRecord};
-use study::{CellDifference, SweepDesign};
 
 /// Further cells are only in the report and in differences.csv.
 const MAX_ROWS: usize = 60;
@@ -16,7 +16,7 @@ const MAX_ROWS: usize = 60;
 const HEADING_WIDTH: usize = 18;
 
 pub(super) fn write(outline: &Outline, record: &SweepRecord, doc: &mut Document) {
-    let stated = &SweepDesign::of(record).baseline;
+    let stated = &record.design.baseline;
     if stated.is_empty() {
         return;
     }

@@ -13,7 +13,7 @@ use crate::words::shorten::broken;
 use itertools::{Itertools, iproduct};
 use study::record::Estimate;
 use study::sweep::{Outline, SweepRecord};
-use study::{Effects, MetricEffects, NoEffects, SweepDesign};
+use study::{Effects, MetricEffects, NoEffects};
 
 const TITLE: &str = "Share of the variance that each factor explains";
 /// The name of what no factor explains alone.
@@ -136,7 +136,7 @@ impl<'a> EffectTable<'a> {
     }
 
     fn method(&self) -> String {
-        let method = if SweepDesign::of(self.record).is_sampled {
+        let method = if self.record.design.is_sampled {
             "First-order Sobol indices"
         } else {
             "Analysis of variance"
@@ -227,7 +227,7 @@ impl<'a> EffectTable<'a> {
         });
         let unknown = iproduct!(&self.unknown, &rows)
             .map(|(figure, (_, axis))| (*figure, *axis, Default::default()));
-        let method = if SweepDesign::of(record).is_sampled {
+        let method = if record.design.is_sampled {
             "sobol"
         } else {
             "anova"

@@ -60,6 +60,7 @@ pub(crate) fn swept(axes: &[Axis<'_>], cells: &[Vec<usize>]) -> (Outline, SweepR
     let outline = Outline {
         name: "<b>storm</b>".into(),
         plan: String::new(),
+        design: Default::default(),
         program: Program {
             version: String::new(),
             hash: String::new(),

@@ -11,7 +11,6 @@ use crate::units::{only_if, plural, recovery_time};
 use crate::words::metric::is_maximum;
 use itertools::Itertools;
 use std::collections::BTreeMap;
-use study::SweepDesign;
 use study::sweep::{Outline, SweepRecord};
 
 /// The main metrics of the cells, and then the effects. With `figure.lines`, each metric has a table, and each line a column.
@@ -22,7 +21,7 @@ pub fn sweep_latex(outline: &Outline, record: &SweepRecord) -> Latex {
         names: Names::of(outline),
         factors: factor_words(outline, record),
     };
-    let (design, (order, main)) = (SweepDesign::of(record), in_order(outline, record));
+    let (design, (order, main)) = (&record.design, in_order(outline, record));
     let lines = outline
         .axes
         .iter()
@@ -101,7 +100,7 @@ impl Paper<'_> {
     }
 
     fn name_columns(&self, cells: &[usize], without: Option<usize>) -> Vec<PaperColumn> {
-        let is_sampled = SweepDesign::of(self.record).is_sampled;
+        let is_sampled = self.record.design.is_sampled;
         let label = |cell: usize, axis: usize| {
             if is_sampled {
                 samples::label(self.outline, &self.names, cell, axis)

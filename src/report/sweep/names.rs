@@ -4,7 +4,6 @@ use super::chart::words;
 use super::values;
 use itertools::Itertools;
 use std::collections::{BTreeMap, BTreeSet};
-use study::SweepDesign;
 use study::is_of_workload;
 use study::sweep::{Outline, SweepRecord, ValueType};
 
@@ -35,7 +34,7 @@ impl Names {
     pub(crate) fn stated(outline: &Outline, record: &SweepRecord) -> Self {
         let mut names = Self::of(outline);
         for (name, axis) in names.axes.iter_mut().zip(&outline.axes) {
-            if let Some(label) = SweepDesign::of(record).labels.get(&axis.path) {
+            if let Some(label) = record.design.labels.get(&axis.path) {
                 name.clone_from(label);
             }
         }
@@ -62,13 +61,13 @@ impl Names {
 /// The experiment's own words for the metric at this position, or else its name.
 pub(super) fn heading(record: &SweepRecord, figure: usize) -> &str {
     let name = &record.figures[figure].name;
-    SweepDesign::of(record).labels.get(name).unwrap_or(name)
+    record.design.labels.get(name).unwrap_or(name)
 }
 
 /// The experiment's own words for each varied path, or else ours.
 pub(super) fn factor_words(outline: &Outline, record: &SweepRecord) -> Vec<String> {
     let paths = Vec::from_iter(outline.axes.iter().map(|axis| &*axis.path));
-    let own = |path: &str| SweepDesign::of(record).labels.get(path).cloned();
+    let own = |path: &str| record.design.labels.get(path).cloned();
     let ours = words::factors(&paths).into_iter().zip(&paths);
     ours.map(|(words, path)| own(path).unwrap_or(words))
         .collect()
@@ -79,7 +78,7 @@ pub(super) fn metric_words(record: &SweepRecord, figure: usize) -> String {
     let workloads = record.figures.iter().filter(|it| is_of_workload(&it.name));
     let is_one = workloads.map(|it| it.name.split('.').next()).all_equal();
     let name = &record.figures[figure].name;
-    let own = SweepDesign::of(record).labels.get(name).cloned();
+    let own = record.design.labels.get(name).cloned();
     own.unwrap_or_else(|| words::metric(name, !is_one))
 }
 

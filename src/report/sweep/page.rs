@@ -14,9 +14,9 @@ use crate::words::shorten::{broken, distinct};
 use itertools::Itertools;
 use std::collections::BTreeSet;
 use study::Unit;
+use study::baselines;
 use study::objectives::Verdict;
 use study::sweep::{CellResult, Outline, SweepRecord};
-use study::{SweepDesign, baselines};
 use unicode_width::UnicodeWidthStr;
 
 /// The largest number of warnings on the page.
@@ -52,10 +52,7 @@ pub fn sweep_document(outline: &Outline, record: &SweepRecord) -> Document {
 fn layout(outline: &Outline, record: &SweepRecord, style: &Style) -> Document {
     Document::write(|doc| {
         let cells = plural(record.results.len() as u64, "cell");
-        let (ranking, is_sampled) = (
-            Ranking::of(outline, record),
-            SweepDesign::of(record).is_sampled,
-        );
+        let (ranking, is_sampled) = (Ranking::of(outline, record), record.design.is_sampled);
         let order = only_if(ranking.is_ranked() && !is_sampled, ", best first");
         let runs = same_runs(record).map(|runs| format!(" of {}", plural(runs as u64, "run")));
         let title = format!(
@@ -108,7 +105,7 @@ pub(crate) fn warnings(outline: &Outline, record: &SweepRecord, most: usize) -> 
     if let (wide @ 1.., cells) = (record.imprecise(), record.results.len()) {
         all.push(format!("in {wide} of {cells} cells the interval is still wider than requested after `max` replications"));
     }
-    if !SweepDesign::of(record).baseline.is_empty()
+    if !record.design.baseline.is_empty()
         && let alone @ 1.. = baselines(outline, record)
             .iter()
             .filter(|baseline| baseline.is_none())

@@ -8,7 +8,6 @@ use crate::media::document::{Cell, Document, Table};
 use crate::style::verdict_mark;
 use crate::units::{count, plural};
 use itertools::Itertools;
-use study::SweepDesign;
 use study::sweep::{Outline, SweepRecord};
 
 /// If there are more figures than this, the others are only in the tables.
@@ -21,7 +20,7 @@ pub(crate) fn sweep_report(outline: &Outline, record: &SweepRecord) -> Document 
     Document::write(|doc| {
         doc.title(&outline.name);
         doc.facts(&facts(outline, record));
-        doc.command(&(outline.command() + &SweepDesign::of(record).flags));
+        doc.command(&(outline.command() + &record.design.flags));
         advice::write(outline, record, &ranking, doc);
         doc.violations(record.results.iter().map(|result| result.violations).sum());
         doc.warnings(&warnings(outline, record, 20));
@@ -150,9 +149,7 @@ fn cells(
         });
     }
     let command = |cell: usize| {
-        Cell::command(
-            outline.run_command(&cells[cell], runs(cell)) + &SweepDesign::of(record).flags,
-        )
+        Cell::command(outline.run_command(&cells[cell], runs(cell)) + &record.design.flags)
     };
     table.column("run", command)
 }

@@ -2,7 +2,6 @@
 //! of its bar show what it does. A call has its own row only if it made several attempts.
 
 use std::iter::successors;
-use study::is_lost_in_network;
 use study::trace::record::{Span, SpanKind, Trace};
 
 /// What a part of a row's bar shows.
@@ -154,7 +153,7 @@ fn row(span: &Span, above: Option<usize>, rows: &[Row]) -> Row {
             "circuit_breaker" => "breaker open".to_owned(),
             other => other.replace('_', " "),
         }),
-        (Some("timeout"), _) if is_lost_in_network(span) => Some("lost".to_owned()),
+        (Some("timeout"), _) if span.is_lost_in_network => Some("lost".to_owned()),
         (Some(outcome), ..) => Some(outcome.to_owned()),
     };
     Row {

@@ -111,7 +111,7 @@ pub fn tune_files(record: &Tune) -> Result<Vec<File>, Error> {
     if !record.front.is_empty() {
         files.push(data(record, &record.front).csv("front")?);
     }
-    if let Some(decision) = study::decision_of(record) {
+    if let Some(decision) = &record.decision {
         let named = decision.map(|labels| {
             let values = record.paths.iter().zip(labels);
             values

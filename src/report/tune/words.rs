@@ -43,7 +43,7 @@ pub(crate) fn headline(record: &Tune) -> (Tone, String) {
             Tone::Warning
         }
     };
-    if let Some(name) = study::better_scenario(record) {
+    if let Some(name) = &record.better_scenario {
         let tuned = if is_changed(record) {
             &changes
         } else {
@@ -109,7 +109,7 @@ pub(crate) fn details(record: &Tune) -> Vec<String> {
         lines.push(format!("{which}{}", objectives(record, best)));
     }
     lines.push(format!("the baseline {}", objectives(record, today)));
-    if let Some(decision) = study::decision_of(record) {
+    if let Some(decision) = &record.decision {
         let answer = if is_advised { best } else { today };
         let mut decision = decision.clone();
         // The line of the goal has its own interval for the gain over the baseline.

@@ -15,7 +15,6 @@ use crate::style::Style;
 use crate::units::percent;
 use crate::units::{listed, plural, rate};
 use itertools::Itertools;
-use study::{missed_as_written, single_points};
 
 use study::weakest::Tipping;
 use study::weakest::{Weakest, WeakestOutcome};
@@ -63,12 +62,12 @@ fn first_screen(record: &Weakest, tipping: &Tipping, extent: Extent) -> Document
             record.model,
             rate(tipping.load)
         ));
-        if let Some(missed) = missed_as_written(record) {
+        if let Some(missed) = &record.as_written {
             tipping::as_written(missed, doc);
         }
         tipping::write(tipping, (extent, has_doubts(record)), doc);
         doc.gap();
-        if let Some(names) = listed(single_points(record), FIRST_ROWS, ", ") {
+        if let Some(names) = listed(&record.single_points, FIRST_ROWS, ", ") {
             doc.say(&format!("Single points of failure: {names}."));
         }
         if record.rates.iter().any(|rate| !rate.assumed) {
@@ -127,7 +126,7 @@ pub fn verbose_weakest_document(record: &Weakest) -> Document {
     let groups = Vec::from_iter(groups.iter().map(|group| Group(group)));
     Document::write(|doc| {
         doc.title(&title(record));
-        if let Some(missed) = missed_as_written(record) {
+        if let Some(missed) = &record.as_written {
             tipping::as_written(missed, doc);
         }
         if let Some(tipping) = record.tipping.as_ref().filter(|tipping| tipping.faults > 0) {
@@ -262,7 +261,5 @@ fn minutes_without_faults(record: &Weakest) -> Option<f64> {
 
 /// Whether a search without a finding is still no good news.
 fn has_doubts(record: &Weakest) -> bool {
-    missed_as_written(record).is_some()
-        || !record.warnings.is_empty()
-        || !record.weaknesses.is_empty()
+    record.as_written.is_some() || !record.warnings.is_empty() || !record.weaknesses.is_empty()
 }

@@ -8,7 +8,7 @@ use crate::units::{count, listed, only_if, percent, plural, seconds, significant
 use crate::words::slo;
 use study::objectives::Verdict;
 use study::weakest::{Tipping, TippingEffect, TippingPoint};
-use study::{AsWritten, Kind, detail, unmeasured};
+use study::{AsWritten, Kind};
 
 const NO_CAUSE: &str = "no single cause stands out";
 
@@ -45,7 +45,7 @@ pub(super) fn as_written(
     } else {
         "Even without a fault"
     };
-    let misses = if objective.verdict == Some(Verdict::Missed) {
+    let misses = if objective.verdict == Verdict::Missed {
         "misses"
     } else {
         "may miss"
@@ -104,14 +104,14 @@ pub(super) fn write(tipping: &Tipping, (extent, has_doubts): (Extent, bool), doc
             Tone::Warning
         };
         let more = only_if(
-            !detail(point).has_no_size,
+            !point.has_no_size,
             if point.at_any_size {
                 " or even less"
             } else {
                 " or more"
             },
         );
-        let is_timed = point.factor.or(detail(point).ratio).is_some() && !point.faults.is_empty();
+        let is_timed = point.factor.or(point.ratio).is_some() && !point.faults.is_empty();
         let length = only_if(is_timed, format!(" for {}", seconds(point.duration_s)));
         doc.text(
             Role::Verdict(tone.sign()),
@@ -150,7 +150,7 @@ pub(super) fn write(tipping: &Tipping, (extent, has_doubts): (Extent, bool), doc
     if distinct
         .iter()
         .take(extent.named)
-        .any(|(_, point)| detail(point).avoidable.or(detail(point).lost).is_some())
+        .any(|(_, point)| point.avoidable.or(point.lost).is_some())
     {
         doc.note("A needless loss is what exceeds the cost of the fault itself. No fix removes that cost, which may miss an SLO.");
     }
@@ -162,7 +162,7 @@ pub(super) fn write(tipping: &Tipping, (extent, has_doubts): (Extent, bool), doc
         (tipping.unconfirmed.len(), "not confirmed"),
         (
             (tipping.faults.saturating_sub(tipping.tried) as usize)
-                .saturating_sub(unmeasured(tipping).len()),
+                .saturating_sub(tipping.unmeasured.len()),
             "not tried (see `--effort`)",
         ),
     ];
@@ -181,7 +181,7 @@ pub(super) fn write(tipping: &Tipping, (extent, has_doubts): (Extent, bool), doc
     if let Some(names) = listed(&tipping.unconfirmed, usize::MAX, ", ").filter(|_| is_whole) {
         doc.note(&format!("Not confirmed: {names}."));
     }
-    if let Some(names) = listed(unmeasured(tipping), extent.detailed, ", ") {
+    if let Some(names) = listed(&tipping.unmeasured, extent.detailed, ", ") {
         doc.note(&format!(
             "Not measured, because the run is invalid or explodes: {names}."
         ));
@@ -191,8 +191,8 @@ pub(super) fn write(tipping: &Tipping, (extent, has_doubts): (Extent, bool), doc
 /// `db pauses for 1.3 s`, `payment slows down 3.5×`, `web is rolled out`.
 fn trigger(point: &TippingPoint) -> String {
     let name = &point.name;
-    match (point.factor, detail(point).ratio) {
-        _ if detail(point).has_no_size => name.clone(),
+    match (point.factor, point.ratio) {
+        _ if point.has_no_size => name.clone(),
         (Some(factor), _) => format!("{name} {}×", significant(factor, 3)),
         (_, Some(ratio)) => format!("{name} {} of its requests", percent(ratio)),
         _ => format!("{name} for {}", seconds(point.duration_s)),
@@ -201,7 +201,7 @@ fn trigger(point: &TippingPoint) -> String {
 
 fn effect(tipping: &Tipping, point: &TippingPoint) -> String {
     let name = &point.workload;
-    if let Some(lost) = detail(point).lost.map(count) {
+    if let Some(lost) = point.lost.map(count) {
         return match (point.effect, name.strip_prefix("queues.")) {
             (TippingEffect::LosesMessages, _) => format!("{name} loses {lost} messages"),
             (_, Some(_)) => format!("{lost} messages of {name} are late needlessly"),
@@ -233,25 +233,25 @@ fn cause(point: &TippingPoint, is_whole: bool) -> String {
         .mechanism
         .first()
         .is_some_and(|root| root.len() <= MAX_SHORT_CAUSE)
-        && detail(point).setting.is_none();
+        && point.setting.is_none();
     let factors = point.mechanism.iter().take(if is_whole {
         usize::MAX
     } else {
         1 + usize::from(is_short)
     });
     let words = listed(factors, usize::MAX, "; ").unwrap_or_else(|| NO_CAUSE.to_owned());
-    match &detail(point).setting {
+    match &point.setting {
         Some(setting) => with_note(
             &format!("{words}; `{}` is {}", setting.key, setting.value),
             &setting.location,
         ),
-        None => with_note(&words, &detail(point).location),
+        None => with_note(&words, &point.location),
     }
 }
 
 /// The fix of the tipping point with this number, and what it leaves there.
 fn fix(point: &TippingPoint, number: usize) -> Option<String> {
-    let relief = detail(point).relief.as_ref();
+    let relief = point.relief.as_ref();
     let relief = relief.map(|relief| (&relief.change, &relief.advice, &relief.drawbacks));
     let whole = point
         .fix
@@ -268,9 +268,9 @@ fn fix(point: &TippingPoint, number: usize) -> Option<String> {
         Kind::Queue => "messages",
         _ => "requests",
     };
-    let left = detail(point)
+    let left = point
         .avoidable
-        .zip(detail(point).avoidable_with_fix)
+        .zip(point.avoidable_with_fix)
         .map(|(before, after)| {
             format!(
                 ". With it, the {work} that fail or are late needlessly go from {} to {}",
@@ -294,8 +294,8 @@ pub(super) fn files(tipping: &Tipping) -> Result<Vec<File>, Error> {
         .text("fix", |point| {
             point.fix.as_ref().map_or("", |fix| &fix.change)
         })
-        .number("ratio", |point| detail(point).ratio)
-        .number("excess_s", |point| detail(point).excess_s);
+        .number("ratio", |point| point.ratio)
+        .number("excess_s", |point| point.excess_s);
     let distinct = tipping
         .points
         .iter()
@@ -306,7 +306,7 @@ pub(super) fn files(tipping: &Tipping) -> Result<Vec<File>, Error> {
             .fix
             .as_ref()
             .map(|fix| &fix.advice)
-            .or(detail(point).relief.as_ref().map(|relief| &relief.advice));
+            .or(point.relief.as_ref().map(|relief| &relief.advice));
         Some(File::new(
             &format!("fix-{number}.patch"),
             advice?.patch.clone()?.into_bytes(),

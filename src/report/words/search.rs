@@ -21,7 +21,7 @@ pub(crate) fn measured(one: &ObjectiveVerdict) -> String {
 
 /// Whether the search has set this target, and not the user.
 pub(crate) fn is_default_limit(one: &ObjectiveVerdict) -> bool {
-    one.doubt == Some(study::limit_note(&one.objective))
+    matches!(one.doubt, Some(study::record::Doubt::DefaultLimit { .. }))
 }
 
 /// `shoppers p99`.

@@ -39,8 +39,8 @@ pub use content::explanation::{
 };
 pub(crate) use evidence::bursts::unintended;
 pub use stories::diagnose;
-pub use summary::explain;
-pub(crate) use summary::{explain_and_diagnose, explain_with};
+pub(crate) use summary::explain_with;
+pub use summary::{explain, explain_and_diagnose};
 
 #[cfg(test)]
 mod tests;

@@ -136,7 +136,9 @@ pub(crate) fn compare_metric(
 fn harmed_meanwhile(runs: [&RunRecord; 2], incident: &Incident) -> Option<[f64; 2]> {
     let [own, other] = runs.map(|record| {
         let limit_ms = record
-            .slow_series(&incident.subject)
+            .series
+            .slow
+            .get(&incident.subject)
             .map(|slow| slow.limit_ms);
         let windows = incident.windows.clone()?;
         let harm = View { record, windows }.harm(&incident.subject, incident.symptom)?;

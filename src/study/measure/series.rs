@@ -12,8 +12,8 @@ use crate::measure::lost_work::request_limit;
 use crate::measure::sample::latency_ceiling;
 use crate::measure::windows::{EdgeWindow, P99, WorkloadWindow};
 use crate::record::{
-    EdgeSeries, FaultSpan, FurtherSeries, InstanceSeries, Keyword, LimitSeries, NodeSeries,
-    QueueSeries, Series, ServiceSeries, SlowSeries, UNANSWERED, WorkloadSeries,
+    EdgeSeries, FaultSpan, InstanceSeries, Keyword, LimitSeries, NodeSeries, QueueSeries, Series,
+    ServiceSeries, SlowSeries, UNANSWERED, WorkloadSeries,
 };
 use clock::Instant;
 use cluster::LimitOwner;
@@ -104,53 +104,61 @@ impl Combined<'_> {
             limits: limits.collect(),
             faults: self.marks(),
             leaderless: leaderless.collect(),
+            instances: self.instance_series(),
+            slow: self.slow_series(&seconds),
+            workers: self.worker_series(&seconds),
+            pools: self.pool_series(&seconds),
         }
     }
 
-    pub(crate) fn further_series(&self) -> FurtherSeries {
-        let (model, windows) = (self.parts.model, &self.pooled.windows);
-        let seconds = Vec::from_iter(windows.covered.iter().map(|ns| *ns as f64 / 1e9));
-        let mut series = FurtherSeries::default();
-        for (number, (workload, rows)) in model.workloads.iter().zip(&windows.workloads).enumerate()
-        {
+    /// `seconds` has the measured time of each window.
+    fn slow_series(&self, seconds: &[f64]) -> BTreeMap<String, SlowSeries> {
+        let model = self.parts.model;
+        let each = model.workloads.iter().zip(&self.pooled.windows.workloads);
+        BTreeMap::from_iter(each.enumerate().map(|(number, (workload, rows))| {
             let slow = SlowSeries {
                 limit_ms: request_limit(model, number).as_millis_f64(),
-                rate: per_second(rows, &seconds, |row| row.overdue as f64),
+                rate: per_second(rows, seconds, |row| row.overdue as f64),
             };
-            series.slow.insert(workload.name.clone(), slow);
-        }
+            (workload.name.clone(), slow)
+        }))
+    }
+
+    fn worker_series(&self, seconds: &[f64]) -> BTreeMap<String, Vec<f64>> {
+        let (model, windows) = (self.parts.model, &self.pooled.windows);
+        let mut series = BTreeMap::new();
         for (number, (service, rows)) in model.services.iter().zip(&windows.services).enumerate() {
             let size = ServiceSize::of(model, number);
             if !size.busy.are_workers || rows.iter().any(|row| row.held > row.busy) {
-                let rows = rows.iter().zip(&seconds);
+                let rows = rows.iter().zip(seconds);
                 let shares =
                     rows.map(|(row, s)| size.workers.share(row.held, row, *s).unwrap_or(0.0));
-                series
-                    .workers
-                    .insert(service.name.clone(), shares.collect());
+                series.insert(service.name.clone(), shares.collect());
             }
-        }
-        for (number, (slots, taken)) in Slots::of_pools(model).zip(&windows.pools).enumerate() {
-            let rows = taken.iter().zip(&seconds).enumerate();
-            let shares = rows.map(|(window, (taken, s))| {
-                let share = slots.share(*taken, *s, |service| windows.services[service][window]);
-                share.unwrap_or(0.0)
-            });
-            series
-                .pools
-                .insert(self.parts.pool(number), shares.collect());
         }
         series
     }
 
-    /// By the name of a service.
-    pub(crate) fn instance_series(&self) -> Vec<(String, InstanceSeries)> {
+    fn pool_series(&self, seconds: &[f64]) -> BTreeMap<String, Vec<f64>> {
+        let windows = &self.pooled.windows;
+        let each = Slots::of_pools(self.parts.model).zip(&windows.pools);
+        BTreeMap::from_iter(each.enumerate().map(|(number, (slots, taken))| {
+            let rows = taken.iter().zip(seconds).enumerate();
+            let shares = rows.map(|(window, (taken, s))| {
+                let share = slots.share(*taken, *s, |service| windows.services[service][window]);
+                share.unwrap_or(0.0)
+            });
+            (self.parts.pool(number), shares.collect())
+        }))
+    }
+
+    fn instance_series(&self) -> BTreeMap<String, InstanceSeries> {
         let windows = &self.pooled.windows;
         let means = |row: &Vec<u128>| {
             let both = row.iter().zip(&windows.covered);
             Vec::from_iter(both.map(|(sum, time)| *sum as f64 / *time as f64))
         };
-        Vec::from_iter(windows.census.iter().map(|(service, own)| {
+        BTreeMap::from_iter(windows.census.iter().map(|(service, own)| {
             let series = InstanceSeries {
                 pods: means(&own.rows[0]),
                 ready: own.rows[1..].iter().map(means).collect(),

@@ -83,14 +83,13 @@ pub fn components(record: &RunRecord) -> Vec<(Scope, &str)> {
     let series = &record.series;
     let limited = (series.limits.keys()).filter(|name| series.edges.contains_key(*name));
     let calls = BTreeSet::from_iter(series.breakers.keys().chain(limited));
-    let pools = record.further_series().map(|further| further.pools.keys());
     Vec::from_iter(chain!(
         named(Scope::Workload, series.workloads.keys()),
         named(Scope::Service, series.services.keys()),
         named(Scope::Node, series.nodes.keys()),
         named(Scope::Queue, series.queues.keys()),
         named(Scope::Call, calls),
-        named(Scope::Pool, pools.into_iter().flatten()),
+        named(Scope::Pool, series.pools.keys()),
     ))
 }
 
@@ -120,7 +119,7 @@ fn of_workload<'a>(record: &'a RunRecord, name: &str, column: Column) -> Option<
         Column::P999 => Cow::from(&own.p99_9_ms),
         Column::FailedShare => shares(own, &failures(own)),
         Column::DegradedShare => shares(own, &own.degraded),
-        Column::SlowShare => shares(own, &record.slow_series(name)?.rate),
+        Column::SlowShare => shares(own, &record.series.slow.get(name)?.rate),
         _ => return None,
     })
 }
@@ -147,8 +146,8 @@ fn of_resource<'a>(
     let series = &record.series;
     Some(match (scope, column) {
         (S::Service | S::Call, C::ConcurrencyLimit) => &series.limits.get(name)?.limit,
-        (S::Service, C::InUse) => record.further_series()?.workers.get(name)?,
-        (S::Pool, C::InUse) => record.further_series()?.pools.get(name)?,
+        (S::Service, C::InUse) => record.series.workers.get(name)?,
+        (S::Pool, C::InUse) => record.series.pools.get(name)?,
         (S::Call, C::BreakersOpen) => series.breakers.get(name)?,
         (S::Node, C::QueueLength) => &series.nodes.get(name)?.waiting,
         (S::Node, C::Utilization) => &series.nodes.get(name)?.utilization,

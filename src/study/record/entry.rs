@@ -2,9 +2,7 @@
 //!
 //! [`crate::measure::figures`] declares the keys and their meaning. Records of older versions may lack some.
 
-use super::profile::Profile;
-use super::workload::View;
-use super::{Estimate, InstanceSeries, Keyword};
+use super::{Estimate, Keyword};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::de::{MapAccess, Visitor};
 use serde::ser::SerializeMap;
@@ -14,21 +12,9 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 /// The figures of one component, by their paths in the JSON: `depth.max` is `{"depth": {"max": …}}`.
-#[derive(Clone, Debug, Default)]
-pub struct Entry(
-    Vec<(Keyword, Value)>,
-    pub(super) View,
-    pub(super) Option<Box<Profile>>,
-    pub(super) Option<Box<InstanceSeries>>,
-    pub(super) Option<std::sync::Arc<super::limits::Limits>>,
-    pub(super) Option<std::sync::Arc<super::FurtherSeries>>,
-);
-
-/// The profile is no figure: whether there is one depends on the event loop that has simulated the run.
-impl PartialEq for Entry {
-    fn eq(&self, other: &Self) -> bool {
-        (&self.0, &self.1) == (&other.0, &other.1)
-    }
+#[derive(Clone, PartialEq, Debug, Default)]
+pub struct Entry {
+    figures: Vec<(Keyword, Value)>,
 }
 
 /// A figure in a record.
@@ -64,7 +50,7 @@ impl From<Estimate> for Value {
 impl Entry {
     /// The metric with this key.
     pub fn get(&self, key: &str) -> Option<&Value> {
-        let mut figures = self.0.iter();
+        let mut figures = self.figures.iter();
         figures.find(|(known, _)| known == key).map(|(_, v)| v)
     }
 
@@ -124,11 +110,10 @@ impl Entry {
 
     /// Adds a metric, or replaces it.
     pub fn set(&mut self, key: impl Into<Keyword>, value: impl Into<Value>) {
-        self.1 = View::default();
         let (key, value) = (key.into(), value.into());
-        match self.0.iter_mut().find(|(known, _)| *known == key) {
+        match self.figures.iter_mut().find(|(known, _)| *known == key) {
             Some((_, old)) => *old = value,
-            None => self.0.push((key, value)),
+            None => self.figures.push((key, value)),
         }
     }
 }
@@ -138,7 +123,7 @@ impl<K: Into<Keyword>> FromIterator<(K, Value)> for Entry {
         let figures = figures.into_iter();
         let mut figures: Vec<_> = figures.map(|(key, value)| (key.into(), value)).collect();
         figures.shrink_to_fit();
-        Self(figures, View::default(), None, None, None, None)
+        Self { figures }
     }
 }
 
@@ -159,7 +144,7 @@ impl JsonSchema for Entry {
 
 impl Serialize for Entry {
     fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
-        Level(&self.0, 0).serialize(to)
+        Level(&self.figures, 0).serialize(to)
     }
 }
 
@@ -195,7 +180,7 @@ impl<'de> Deserialize<'de> for Entry {
     fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
         let mut figures = Vec::new();
         flatten(String::new(), Node::deserialize(from)?, &mut figures);
-        Ok(Self(figures, View::default(), None, None, None, None))
+        Ok(Self { figures })
     }
 }
 

@@ -64,13 +64,6 @@ pub enum StudyError {
         /// How its requests arrive.
         source_kind: &'static str,
     },
-    /// Never returned: without a name, all workloads grow. It is there for programs that match on it.
-    #[doc(hidden)]
-    #[error("several workloads have a rate: `{}`", known.join("`, `"))]
-    WhichWorkload {
-        /// Their names.
-        known: Vec<String>,
-    },
     /// A model without SLOs.
     #[error(
         "the model has no SLOs; add them under `slo`, or with `--set slo.availability=99.9%` and `--set \

@@ -1,6 +1,5 @@
 //! The limits, timers and events of a model, as a diagnosis needs them.
 
-use super::RunRecord;
 use model::Conflict;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -83,24 +82,6 @@ pub(crate) struct Limits {
 impl std::fmt::Debug for Limits {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         self.found.fmt(f)
-    }
-}
-
-impl RunRecord {
-    pub(crate) fn kept_limits(&self) -> Option<&Limits> {
-        self.workloads.values().next()?.4.as_deref()
-    }
-
-    /// Empty in folders of older versions.
-    pub(crate) fn written_events(&self) -> &[WrittenEvent] {
-        self.kept_limits().map_or(&[], |limits| &limits.events)
-    }
-
-    /// The record cannot get another field, so its first workload has them.
-    pub(crate) fn set_limits(&mut self, limits: Limits) {
-        if let Some(entry) = self.workloads.values_mut().next() {
-            entry.4 = Some(limits.into());
-        }
     }
 }
 

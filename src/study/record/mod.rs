@@ -8,7 +8,9 @@ pub(crate) mod advice;
 pub(crate) mod assumptions;
 pub(crate) mod bottleneck;
 mod causes;
+mod clues;
 pub(crate) mod columns;
+mod doubt;
 pub(crate) mod edge;
 mod entry;
 pub(crate) mod error;
@@ -24,20 +26,19 @@ pub(crate) mod settings;
 mod topology;
 pub(crate) mod unit;
 mod usage;
-mod workload;
 
 pub use causes::{Cause, CauseCount, CauseKind, Causes, DueKind, DueTo};
+pub use clues::Clues;
+pub use doubt::Doubt;
 pub use entry::{Entry, Value};
 pub use objectives::{Budget, Harm, ObjectiveRecord, Verdict};
 pub use series::{
     EdgeSeries, FaultSpan, InstanceSeries, LimitSeries, MAX_FAULT_SPANS, NodeSeries, QueueSeries,
-    Series, ServiceSeries, UNANSWERED, WorkloadSeries,
+    Series, ServiceSeries, SlowSeries, UNANSWERED, WorkloadSeries,
 };
-pub(crate) use series::{FurtherSeries, SlowSeries};
 pub use settings::{CallSettings, Feature, QueueSettings, ServiceSettings, Settings};
 pub use topology::{Link, LinkKind, Node, NodeKind, Topology};
 pub use usage::{Exhausted, Resource};
-pub use workload::{LatencyRecord, WorkloadRecord};
 
 use assumptions::Ranges;
 use keywords::keywords;
@@ -222,6 +223,9 @@ pub struct RunRecord {
     /// Why requests failed; also in `details.json`.
     #[serde(skip)]
     pub causes: Causes,
+    /// What only a diagnosis reads; also in `details.json`.
+    #[serde(skip)]
+    pub clues: Clues,
 }
 
 impl RunRecord {
@@ -233,7 +237,7 @@ impl RunRecord {
 
     /// The weakest verdict of its SLOs; `None` without any.
     pub fn verdict(&self) -> Option<Verdict> {
-        Verdict::weakest(self.slo.iter().map(ObjectiveRecord::verdict))
+        Verdict::weakest(self.slo.iter().map(|slo| slo.verdict))
     }
 }
 

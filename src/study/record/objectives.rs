@@ -1,8 +1,8 @@
 //! The objectives of a run, and whether they were met.
 
-use super::Keyword;
 use super::keywords::keywords;
 use super::unit::Unit;
+use super::{Doubt, Keyword};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -63,7 +63,7 @@ impl Harm {
 }
 
 /// An objective and whether it was met. A [`Harm`] that no objective allows has an entry, too, if it was seen.
-#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct ObjectiveRecord {
     /// `availability`, `degraded`, `latency.p99`, …; `delay.p99` of a queue; or the name of a harm.
     pub objective: String,
@@ -74,11 +74,12 @@ pub struct ObjectiveRecord {
     /// The measured value; `None` if nothing was measured.
     pub value: Option<f64>,
     /// `met`, `missed` or `unclear`; absent in results of older versions.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub verdict: Option<Verdict>,
+    #[schemars(with = "Option<Verdict>", skip_serializing_if = "Option::is_none")]
+    pub verdict: Verdict,
     /// Why the verdict is unclear, and what would settle it; or that the model does not state this SLO.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub doubt: Option<String>,
+    #[schemars(with = "Option<String>")]
+    pub doubt: Option<Doubt>,
     /// Whether the run finished and the measured value is good enough, which may be by chance; with a `budget`, whether
     /// that is kept.
     pub met: bool,
@@ -112,15 +113,6 @@ pub struct Budget {
 }
 
 impl ObjectiveRecord {
-    /// The verdict, also for results of older versions.
-    pub fn verdict(&self) -> Verdict {
-        self.verdict.unwrap_or(match (&*self.confidence, self.met) {
-            ("unclear", _) => Verdict::Unclear,
-            (_, true) => Verdict::Met,
-            (_, false) => Verdict::Missed,
-        })
-    }
-
     /// The unit of target and value.
     pub fn unit(&self) -> Unit {
         if self.objective.contains('.') {
@@ -130,16 +122,14 @@ impl ObjectiveRecord {
         }
     }
 
-    /// How the `doubt` of an SLO begins that the model does not state.
-    pub(crate) const IMPLIED: &str = "harm even without an objective";
-
     /// The harm that it is about, if the model does not state it.
     pub fn implied(&self) -> Option<Harm> {
-        let doubt = self
-            .doubt
-            .as_ref()
-            .filter(|it| it.starts_with(Self::IMPLIED));
-        doubt.and(Harm::named(&self.objective))
+        Harm::named(&self.objective).filter(|_| matches!(self.doubt, Some(Doubt::Implied { .. })))
+    }
+
+    /// Whether it is unclear because assumed values decide it.
+    pub fn depends(&self) -> bool {
+        matches!(self.doubt, Some(Doubt::DependsOn(_)))
     }
 
     /// Whether the target is a minimum; otherwise it is a maximum.

@@ -75,20 +75,6 @@ impl RunRecord {
     }
 
     pub(crate) fn profile(&self, subject: &str) -> Option<&Profile> {
-        match queue_of(subject) {
-            Some(queue) => self.queues.get(queue)?.2.as_deref(),
-            None => self.workloads.get(subject)?.2.as_deref(),
-        }
-    }
-
-    /// The record cannot get another field, so the entry of each subject has its profile.
-    pub(crate) fn set_profile(&mut self, subject: &str, profile: Profile) {
-        let entry = match queue_of(subject) {
-            Some(queue) => self.queues.get_mut(queue),
-            None => self.workloads.get_mut(subject),
-        };
-        if let Some(entry) = entry {
-            entry.2 = Some(Box::new(profile));
-        }
+        self.clues.profiles.get(subject)
     }
 }

@@ -1,6 +1,6 @@
 //! A run over time, and its latency distributions, for charts.
 
-use super::{Keyword, RunRecord};
+use super::Keyword;
 use serde::{Deserialize, Deserializer, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -39,6 +39,18 @@ pub struct Series {
     pub faults: Vec<FaultSpan>,
     /// The times without a leader of replicated services in the first replication, for charts.
     pub leaderless: Vec<FaultSpan>,
+    /// By service that is deployed, scaled, stopped or rescheduled. `details.json` has this and the following in other places.
+    #[serde(skip)]
+    pub instances: BTreeMap<String, InstanceSeries>,
+    /// By workload.
+    #[serde(skip)]
+    pub slow: BTreeMap<String, SlowSeries>,
+    /// By service whose workers also hold requests while they do not work: the share of them in use.
+    #[serde(skip)]
+    pub workers: BTreeMap<String, Vec<f64>>,
+    /// By `service.pool`: the share of its connections in use.
+    #[serde(skip)]
+    pub pools: BTreeMap<String, Vec<f64>>,
 }
 
 /// The kind of failure of requests that had waited for too long at the end of a run.
@@ -134,57 +146,13 @@ pub struct InstanceSeries {
     pub pods: Vec<f64>,
 }
 
-impl RunRecord {
-    /// By service that is deployed, scaled, stopped or rescheduled. Folders of older versions have none.
-    pub fn instance_series(&self) -> impl Iterator<Item = (&str, &InstanceSeries)> {
-        let services = self.services.iter();
-        services.filter_map(|(name, entry)| Some((name.as_str(), entry.3.as_deref()?)))
-    }
-
-    /// [`Series`] cannot get another field, so the entry of the service has it.
-    pub(crate) fn set_instance_series(&mut self, service: &str, series: InstanceSeries) {
-        if let Some(entry) = self.services.get_mut(service) {
-            entry.3 = Some(Box::new(series));
-        }
-    }
-}
-
-/// The series for which [`Series`] cannot get a field; one value per window, means over replications.
-#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
-pub(crate) struct FurtherSeries {
-    /// By workload.
-    pub(crate) slow: BTreeMap<String, SlowSeries>,
-    /// By service whose workers also hold requests while they do not work: the share of them in use.
-    pub(crate) workers: BTreeMap<String, Vec<f64>>,
-    /// By `service.pool`: the share of its connections in use.
-    pub(crate) pools: BTreeMap<String, Vec<f64>>,
-}
-
 /// The successes of a workload that came too late.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
-pub(crate) struct SlowSeries {
+pub struct SlowSeries {
     /// The limit of lost work.
-    pub(crate) limit_ms: f64,
+    pub limit_ms: f64,
     /// Per second.
-    pub(crate) rate: Vec<f64>,
-}
-
-impl RunRecord {
-    /// `None` in folders of older versions.
-    pub(crate) fn further_series(&self) -> Option<&FurtherSeries> {
-        self.workloads.values().next()?.5.as_deref()
-    }
-
-    /// The record cannot get another field, so its first workload has them.
-    pub(crate) fn set_further_series(&mut self, series: FurtherSeries) {
-        if let Some(entry) = self.workloads.values_mut().next() {
-            entry.5 = Some(series.into());
-        }
-    }
-
-    pub(crate) fn slow_series(&self, workload: &str) -> Option<&SlowSeries> {
-        self.further_series()?.slow.get(workload)
-    }
+    pub rate: Vec<f64>,
 }
 
 /// A node over time; one value per window, means over replications.

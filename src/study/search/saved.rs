@@ -26,9 +26,6 @@ pub enum SavedResult {
     Stability(Box<Stability>),
 }
 
-/// The name of [`SavedResult`] in version 0.1.0.
-pub type Found = SavedResult;
-
 /// A run and its origin.
 #[derive(Clone, PartialEq, Debug)]
 pub struct RunFolder {

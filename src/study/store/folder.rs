@@ -5,76 +5,26 @@
 
 use crate::StudyError;
 use crate::measure::json::{to_json, write_json};
-use crate::record::limits::{Limit, Limits, WrittenEvent};
-use crate::record::profile::Profile;
-use crate::record::{Causes, FurtherSeries, InstanceSeries, RunRecord, Series, Topology};
+use crate::record::RunRecord;
 use crate::search::saved::{RunFolder, SavedResult, SweepFolder};
+use crate::search::sweep::design::SweepDesign;
 use crate::search::sweep::{Outline, SweepRecord};
-use crate::store::migration::migrated;
+use crate::store::details::{DETAILS_FORMAT, Details};
+use crate::store::migration::{drop_degraded_of_warm_up, migrated};
 use crate::store::output::atomic_swap::FolderLock;
 use crate::store::output::contents::Contents;
 use crate::store::output::ownership::ResultKind;
 use crate::store::sweep::cells::{CellStore, file_of_cell};
-use crate::store::sweep::design::StoredDesign;
 use itertools::Itertools;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
-use std::borrow::Cow;
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
 use std::path::Path;
 use std::{fs, io};
 
-/// The parts of a run that are not in `result.json`.
-#[derive(Serialize, Deserialize)]
-struct Details<'a> {
-    /// The format of this file.
-    details_format: u32,
-    series: Cow<'a, Series>,
-    topology: Cow<'a, Topology>,
-    causes: Cow<'a, Causes>,
-    /// By workload and `queues.NAME`; absent in folders of older versions.
-    #[serde(default)]
-    profiles: BTreeMap<String, Cow<'a, Profile>>,
-    /// By service; likewise.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    instances: BTreeMap<String, Cow<'a, InstanceSeries>>,
-    /// Likewise.
-    #[serde(default)]
-    limits: Cow<'a, [Limit]>,
-    /// Likewise.
-    #[serde(default)]
-    events: Cow<'a, [WrittenEvent]>,
-    /// Likewise.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    further_series: Option<Cow<'a, FurtherSeries>>,
-}
-
-/// The format of `details.json`. Folders with another format have to be created again.
-const DETAILS_FORMAT: u32 = 1;
-
 /// The files that a run writes for [`read`], with their names.
 pub fn run_files(run: &RunFolder) -> [(&'static str, Contents<'_>); 4] {
-    let details = Details {
-        details_format: DETAILS_FORMAT,
-        series: Cow::Borrowed(&run.record.series),
-        topology: Cow::Borrowed(&run.record.topology),
-        causes: Cow::Borrowed(&run.record.causes),
-        limits: Cow::Borrowed(run.record.limits()),
-        events: Cow::Borrowed(run.record.written_events()),
-        further_series: run.record.further_series().map(Cow::Borrowed),
-        instances: (run.record.instance_series())
-            .map(|(service, series)| (service.to_owned(), Cow::Borrowed(series)))
-            .collect(),
-        profiles: (run.record.subjects())
-            .filter_map(|(subject, _)| {
-                Some((
-                    subject.clone(),
-                    Cow::Borrowed(run.record.profile(&subject)?),
-                ))
-            })
-            .collect(),
-    };
+    let details = Details::of(&run.record);
     let details = move |to: &mut dyn io::Write| {
         serde_json::to_writer(&mut *to, &details)?;
         writeln!(to)
@@ -92,11 +42,19 @@ pub fn run_files(run: &RunFolder) -> [(&'static str, Contents<'_>); 4] {
     ]
 }
 
-/// The file that a sweep writes for [`read`] in addition to its cells, as name and text.
-#[inline]
-pub fn sweep_file(outline: &Outline) -> (&'static str, String) {
-    let text = to_json(outline);
-    ("sweep.json", text + "\n")
+/// `sweep.json`: the keys of an outline, and then its design.
+#[derive(Serialize, Deserialize)]
+struct SweepFile {
+    #[serde(flatten)]
+    outline: Outline,
+    #[serde(default, skip_serializing_if = "SweepDesign::is_default")]
+    design: SweepDesign,
+}
+
+/// The text of the file that a sweep writes for [`read`] in addition to its cells.
+pub fn sweep_file(outline: &Outline) -> String {
+    let (outline, design) = (outline.clone(), outline.design.clone());
+    to_json(&SweepFile { outline, design }) + "\n"
 }
 
 /// The results in a folder that can be read, the newest first.
@@ -209,23 +167,8 @@ impl Reader<'_> {
             let why = "it was written by another version of stormglass";
             return Err(self.broken("details.json", why));
         }
-        record.series = details.series.into_owned();
-        record.topology = details.topology.into_owned();
-        record.causes = details.causes.into_owned();
-        record.set_limits(Limits {
-            written: None,
-            found: details.limits.into_owned().into(),
-            events: details.events.into_owned(),
-        });
-        if let Some(series) = details.further_series {
-            record.set_further_series(series.into_owned());
-        }
-        for (service, series) in details.instances {
-            record.set_instance_series(&service, series.into_owned());
-        }
-        for (subject, profile) in details.profiles {
-            record.set_profile(&subject, profile.into_owned());
-        }
+        details.add_to(&mut record);
+        drop_degraded_of_warm_up(&mut record);
         Ok(RunFolder {
             record,
             manifest: self.json("manifest.json")?,
@@ -235,7 +178,8 @@ impl Reader<'_> {
 
     #[inline]
     fn sweep(&self) -> Result<SweepFolder, StudyError> {
-        let outline: Outline = self.json("sweep.json")?;
+        let SweepFile { outline, design } = self.json("sweep.json")?;
+        let outline = Outline { design, ..outline };
         let store = CellStore::new(self.folder);
         let results = outline.cells.iter().map(|cell| {
             store.get(&cell.key).ok_or_else(|| {
@@ -244,10 +188,6 @@ impl Reader<'_> {
             })
         });
         let record = SweepRecord::new(&outline, results.collect::<Result<_, _>>()?);
-        let record = self
-            .json::<StoredDesign>("sweep.json")?
-            .design
-            .given_to(record);
         Ok(SweepFolder { outline, record })
     }
 

@@ -137,7 +137,7 @@ impl Progress {
     }
 
     /// Says what is being done, in work whose number of runs is not known in advance.
-    pub(crate) fn begin_open_part(&self, what: &str) {
+    pub fn begin_open_part(&self, what: &str) {
         self.is_open.store(true, Relaxed);
         self.tell("now", what.to_owned());
     }
@@ -176,7 +176,7 @@ impl Progress {
     }
 
     /// What the record of a stopped search says.
-    pub(crate) fn why_stopped(&self) -> String {
+    pub fn why_stopped(&self) -> String {
         match self.steps().and_then(|it| it.taken()) {
             Some(steps) => {
                 format!("stopped by the time limit (`--time {steps}steps` reproduces this result)")
@@ -255,12 +255,6 @@ impl Progress {
     pub fn reserve(&self, time: Duration) {
         add(&self.reserved, time);
         add(&self.total, time);
-    }
-
-    #[doc(hidden)]
-    #[deprecated = "use `reserve`"]
-    pub fn foresee(&self, time: Duration) {
-        self.reserve(time);
     }
 
     /// Adds time to simulate, out of the reserve as long as that lasts.

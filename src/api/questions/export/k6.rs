@@ -120,7 +120,10 @@ fn add_prediction(own: &mut Value, name: &str, record: &RunRecord, replications:
     let figures = &record.workloads[name];
     let spread = |it: Estimate| it.half_width().unwrap_or(0.0) * f64::from(replications + 1).sqrt();
     let up = |number: f64, digits: f64| (number * digits).ceil() / digits;
-    let (p95, good) = (figures.latency_ms.p95, figures.availability);
+    let (p95, good) = (
+        figures.estimate("latency_ms.p95"),
+        figures.estimate("availability"),
+    );
     if let Some(mean) = p95.mean {
         own["p95"] = json!([
             up(mean, 10.0),
@@ -129,7 +132,7 @@ fn add_prediction(own: &mut Value, name: &str, record: &RunRecord, replications:
     }
     if let Some(failed) = good.mean.map(|mean| 1.0 - mean) {
         // Where the runs saw no failure, three in a test are still chance.
-        let chance = 3.0 * f64::from(replications) / figures.issued.max(1) as f64;
+        let chance = 3.0 * f64::from(replications) / figures.count("issued").max(1) as f64;
         let limit = (failed + spread(good).max(chance)) * (1.0 + TOLERANCE);
         own["failed"] = json!([up(failed, 1e4), up(limit, 1e4).min(1.0)]);
     }

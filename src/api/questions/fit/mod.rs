@@ -13,8 +13,9 @@ use report::code_block;
 use schemars::JsonSchema;
 use serde::Serialize;
 use std::path::PathBuf;
+use study::Knob;
 use study::assumptions::{Assumed, ranked};
-use study::fit::{Fit, FitPlan, MOST_UNKNOWN, Target, Unknown};
+use study::fit::{Fit, FitPlan, MOST_UNKNOWN, Target};
 use study::{Progress, StudyError};
 use table::table;
 
@@ -27,7 +28,7 @@ request! {
         /// A value to find, and its possible range, such as `services.db.workers=1..64`. Up to 6 values; by default the
         /// model's assumptions.
         #[arg(long = "unknown", value_name = "PATH=LOWEST..HIGHEST")]
-        unknowns: Vec<Written<Unknown>>,
+        unknowns: Vec<Written<Knob>>,
         /// Replications per candidate model.
         #[range(limits::FIT_REPLICATIONS)]
         replications: u32 = 4,
@@ -124,7 +125,7 @@ impl Question for FitRequest {
                         .filter(|step| step.is_held_back == is_held_back);
                     Vec::from_iter(own.map(|step| step.load(&model, requests, group)))
                 });
-            let fit = study::fit::fit_with_loads(&plan, [&loads, &others], &model_with, progress)?;
+            let fit = study::fit::fit(&plan, [&loads, &others], &model_with, progress)?;
             let found = plan.unknowns.iter().zip(&fit.found);
             let found = found.filter(|(_, found)| fit.fits && found.is_limited());
             let sets = Vec::from_iter(found.flat_map(|(unknown, found)| unknown.sets(&found.best)));
@@ -148,9 +149,9 @@ fn from_assumptions(
     load: f64,
     model_with: &dyn Fn(&[Set]) -> Option<Model>,
     progress: &Progress,
-) -> Result<Vec<Unknown>, Error> {
-    let unknown = |one| Unknown::assumed(one, &|sets| model_with(sets).is_some());
-    let mut unknowns: Vec<Unknown> = assumed.assumptions().iter().filter_map(unknown).collect();
+) -> Result<Vec<Knob>, Error> {
+    let unknown = |one| Knob::assumed(one, &|sets| model_with(sets).is_some());
+    let mut unknowns: Vec<Knob> = assumed.assumptions().iter().filter_map(unknown).collect();
     if unknowns.len() > MOST_UNKNOWN {
         let ranges = ranked(assumed, load, progress).ok_or(StudyError::Stopped)?;
         let matter = ranges.values.iter().filter(|value| value.effect.is_some());
@@ -177,7 +178,7 @@ fn without_unknowns(model: &Model) -> Error {
 }
 
 /// Both ends of each range must be values that the model can have.
-fn check(unknowns: &[Unknown], project: &Project, input: &Input) -> Result<(), Error> {
+fn check(unknowns: &[Knob], project: &Project, input: &Input) -> Result<(), Error> {
     if unknowns.len() > MOST_UNKNOWN {
         return Err(Error::input(format!(
             "too many unknown values: {}; the maximum is {MOST_UNKNOWN}",

@@ -5,8 +5,9 @@ use crate::{Agreement, Style};
 use model::{Alternatives, Assumption, Loaded, Model, Set, Template};
 use schemars::JsonSchema;
 use serde::Serialize;
+use study::Knob;
 use study::assumptions::{Assumed, ranked};
-use study::fit::{FittedValue, Unknown, calibrate, compare};
+use study::fit::{FittedValue, calibrate, compare};
 use study::validation::{CheckedFigure, median_error};
 use study::{Figure, Statistic};
 use study::{Progress, StudyError, Unit};
@@ -347,7 +348,7 @@ fn search(
     }
     let unknowns = assumed
         .iter()
-        .filter_map(|one| Unknown::assumed(one, &|sets| model_with(sets).is_some()));
+        .filter_map(|one| Knob::assumed(one, &|sets| model_with(sets).is_some()));
     let loads = Vec::from_iter(fitted().map(|(step, _)| step.load(model, requests, "fitted")));
     let values = calibrate(
         &Vec::from_iter(unknowns),

@@ -25,9 +25,9 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use std::io::{self, BufRead, Read};
 use std::path::{Path, PathBuf};
+use study::Limits;
 use study::TimeLimit;
 use study::assumptions::{Assumed, Ranges};
-use study::{Limits, begin_open_part, why_stopped};
 
 /// The lines of a screen of 24 that are left for the summary and the questions.
 const MAX_LINES: usize = 19;
@@ -275,10 +275,7 @@ impl Question for ImportRequest {
                 .map(|(about, text)| Note { about, text }),
         );
         Ok(Job::new(Vec::new(), destination, move |progress| {
-            begin_open_part(
-                progress,
-                "comparing the model with its recordings (step 1 of 3)",
-            );
+            progress.begin_open_part("comparing the model with its recordings (step 1 of 3)");
             let traced = measured::of_workloads(&loaded.model, &measured, &measured_names);
             let mut check = SelfCheck::of(
                 &mut model,
@@ -290,7 +287,7 @@ impl Question for ImportRequest {
             check.why_unmeasured = why_unmeasured;
             let is_unchecked = progress.is_stopped();
 
-            begin_open_part(progress, "finding the range of its capacity (step 2 of 3)");
+            progress.begin_open_part("finding the range of its capacity (step 2 of 3)");
             let mut template = template_of(&model).map_err(invalid)?;
             let mut loaded = template.loaded(&[]).map_err(invalid)?;
             check.add_occupancy(&loaded.model, &in_use, progress);
@@ -318,7 +315,7 @@ impl Question for ImportRequest {
                 range.add_to(&mut assumptions, None, &loaded);
             }
 
-            begin_open_part(progress, "ranking the questions (step 3 of 3)");
+            progress.begin_open_part("ranking the questions (step 3 of 3)");
             let effects = limits.as_ref().map(Limits::effects).unwrap_or_default();
             check.add_ranking(&assumed, progress);
             let gaps = check
@@ -354,7 +351,7 @@ impl Question for ImportRequest {
                 next_recording: range.and_then(|range| range.next_recording(&file)),
                 stopped: progress
                     .is_stopped()
-                    .then(|| format!("the check was {}", why_stopped(progress))),
+                    .then(|| format!("the check was {}", progress.why_stopped())),
                 questions,
                 model,
                 notes,

@@ -99,9 +99,7 @@ impl Question for ReviewRequest {
         plan.survive = self.survive;
         plan.effort = self.effort;
         plan.as_assumed = self.as_assumed;
-        if self.no_risks {
-            study::skip_risks(&mut plan);
-        }
+        plan.skips_risks = self.no_risks;
         let destination = Destination::new(format!("{}-review", loaded.model.name), &input.file);
         let project = project.clone();
         let time = self.time.as_deref().copied();
@@ -123,7 +121,7 @@ impl Question for ReviewRequest {
             let file = ModelFile::new(&name, &loaded, &sets);
             let mut record = study::review::review(&input.template, &loaded, file, &plan, progress)
                 .map_err(located)?;
-            super::export::add_to(study::all_advice(&mut record), &project, &input, &sets);
+            super::export::add_to(record.all_advice(), &project, &input, &sets);
             if let Some(range) = &range {
                 let found = record.headroom.as_ref().map(|headroom| &headroom.capacity);
                 range.add_to(&mut record.assumptions, found, &loaded);

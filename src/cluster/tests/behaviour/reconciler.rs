@@ -54,7 +54,12 @@ fn seconds(record: &RunRecord, key: &str) -> Option<u32> {
 
 /// The ready instances of each version in the window of 2 s that has this second.
 fn ready(record: &RunRecord, second: usize) -> Vec<f64> {
-    let (_, series) = record.instance_series().next().expect("it is counted");
+    let series = record
+        .series
+        .instances
+        .values()
+        .next()
+        .expect("it is counted");
     series
         .ready
         .iter()

@@ -1,6 +1,5 @@
 //! `vary`: a path, and the values that it takes.
 
-use super::design::StatedDesign;
 use crate::language::defs::{Defs, parsed};
 use crate::language::quantity::Count;
 use crate::language::reader::{Reader, Value};
@@ -16,7 +15,6 @@ pub struct Axis {
     /// A path of the model, such as `policies.interactive.retry.attempts`.
     pub path: String,
     pub(crate) values: AxisValues,
-    pub(crate) design: StatedDesign,
 }
 
 /// Values of an axis.
@@ -304,7 +302,6 @@ mod tests {
     fn range(from: f64, to: f64, steps: u32, log: bool, whole: bool) -> Axis {
         Axis {
             path: "p".into(),
-            design: StatedDesign::default(),
             values: AxisValues::Range {
                 from,
                 to,
@@ -354,7 +351,6 @@ mod tests {
     fn a_list_is_cut_into_equal_parts() {
         let axis = Axis {
             path: "p".into(),
-            design: StatedDesign::default(),
             values: AxisValues::List(vec!["a".into(), "b".into()]),
         };
         let at: Vec<_> = [0.0, 0.49, 0.5, 1.0].map(|p| axis.at(p)).into();

@@ -1,8 +1,8 @@
 //! `conditions`, `baseline` and `figure`: how the cells of an experiment are compared and drawn.
 
+use super::Axis;
 use super::axis::{Quantity, Scale, unquoted};
 use super::shape::{ExperimentShape, by_path};
-use super::{Axis, Experiment};
 use crate::language::defs::{Defs, parsed};
 use crate::language::reader::{List, Reader, Spanned, Value};
 use crate::language::shape::record;
@@ -30,15 +30,6 @@ pub struct StatedDesign {
     pub y_range: Option<[String; 2]>,
     /// By path or metric.
     pub labels: BTreeMap<String, String>,
-}
-
-/// The axes of an [`Experiment`] carry the design.
-pub fn stated_design(experiment: &Experiment) -> StatedDesign {
-    experiment
-        .vary
-        .first()
-        .map(|axis| axis.design.clone())
-        .unwrap_or_default()
 }
 
 record! {

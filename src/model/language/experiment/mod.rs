@@ -4,7 +4,7 @@
 //! metric exists, is checked when a cell is loaded.
 
 mod axis;
-pub(crate) mod design;
+mod design;
 pub(crate) mod scenario;
 mod shape;
 
@@ -18,6 +18,7 @@ use crate::syntax::report::Report;
 use crate::syntax::set::Set;
 use crate::syntax::sources::{Sources, read_file};
 pub use axis::Axis;
+pub use design::StatedDesign;
 use policy::custom::Registry;
 use shape::{ExperimentShape, ReplicationsShape, SamplingShape};
 use std::path::{Path, PathBuf};
@@ -41,6 +42,8 @@ pub struct Experiment {
     pub replications: Replications,
     /// The metrics in the table, such as `shoppers.latency.p99`; empty: all.
     pub metrics: Vec<String>,
+    /// How the cells are compared and drawn.
+    pub design: StatedDesign,
 }
 
 /// How cells are chosen from the axes.
@@ -159,9 +162,7 @@ fn resolve(shape: ExperimentShape, name: &str, cx: &mut Reader<'_>) -> Option<Ex
         SamplingShape::Sobol(points) => Sampling::Sobol(points.samples.0),
     };
     let design = design::resolve(&shape, cx);
-    let mut vary = shape.vary.value.0;
-    vary.iter_mut()
-        .for_each(|axis| axis.design = design.clone());
+    let vary = shape.vary.value.0;
     if sampling == Sampling::Zip
         && let [first, rest @ ..] = &*vary
         && let Some(other) = rest.iter().find(|axis| axis.len() != first.len())
@@ -196,6 +197,7 @@ fn resolve(shape: ExperimentShape, name: &str, cx: &mut Reader<'_>) -> Option<Ex
         constraints: constraints.iter().map(|c| c.0.clone()).collect(),
         replications: resolve_replications(&shape.replications, cx),
         metrics: shape.metrics.map_or_else(Vec::new, |list| list.value.0),
+        design,
     })
 }
 

@@ -1,7 +1,7 @@
 //! The keys of an experiment file.
 
 use super::axis::{Axis, AxisShape};
-use super::design::{ByPath, FigureShape, StatedDesign};
+use super::design::{ByPath, FigureShape};
 use super::{Comparison, Constraint};
 use crate::language::defs::{Defs, parsed};
 use crate::language::quantity::{Count, PositiveNumber};
@@ -144,7 +144,6 @@ impl Value for Axes {
             good.then(|| Axis {
                 path: key.text.clone(),
                 values: values.0,
-                design: StatedDesign::default(),
             })
         });
         Some(Self(axes.collect()))

@@ -40,7 +40,7 @@ pub(super) fn check(graph: &Graph<'_>, outages: &Outages<'_>) -> Vec<Conflict> {
         // A single delivery is a decision against retries.
         let deliveries = queue.max_deliveries.filter(|count| (2..=MAX_DELIVERIES).contains(count))?;
         let is_retried = queue.dead_letter.is_some_and(|next| model.queues[next].consumers == queue.consumers);
-        if !queue.count_rejected || is_retried || model.slo.losses.messages.contains(&(id, 1.0)) {
+        if !queue.count_rejected || is_retried || model.slo.lost_messages.contains(&(id, 1.0)) {
             return None;
         }
         let consumers = queue.consumers.iter().map(|target| graph.endpoint(*target));

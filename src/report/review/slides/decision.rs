@@ -7,7 +7,6 @@ use crate::style::Tone;
 use crate::units::{only_if, plural};
 use crate::words::capital;
 use itertools::{Itertools, chain};
-use study::is_optional;
 use study::review::Review;
 
 /// The most months that the decision has room for.
@@ -99,7 +98,7 @@ pub(super) fn changes(record: &Review) -> Option<Slide> {
     record.recommendations.first()?;
     let all = fixes::all(record);
     let rows = all.iter().map(|fix| {
-        let status = if is_optional(fix) {
+        let status = if fix.is_optional {
             "Optional"
         } else {
             "Recommended"
@@ -120,7 +119,7 @@ pub(super) fn changes(record: &Review) -> Option<Slide> {
     );
     let about = format!(
         "each change was tried alone on today's system {}",
-        only_if(study::studied_at(record).is_some(), words::studied(record))
+        only_if(record.studied_at.is_some(), words::studied(record))
     );
     let note = "These changes are not part of the plan, of its cost or of its patch.".to_owned();
     Some(Slide::new("changes", title, about, Content::table(columns, rows)).with_notes([note]))

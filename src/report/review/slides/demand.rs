@@ -12,7 +12,6 @@ use crate::units::only_if;
 use crate::words::capital;
 use itertools::chain;
 use study::review::Review;
-use study::timeline_of;
 
 const METHOD: &str = "Capacity is the highest steady load that meets all SLOs. It was found by simulating each system at \
     several loads. After a loss, and with the plan, it is accurate to about 5 %. Demand is the daily peak of each month.";
@@ -38,7 +37,7 @@ pub(crate) fn slide(record: &Review) -> Option<Slide> {
         None => against_peak(peak, &limits),
     };
     // Older versions measured the capacity after a loss before autoscalers act.
-    let scaled = match timeline_of(record) {
+    let scaled = match record.timeline.as_ref() {
         _ if !words::has_autoscalers(record) => "",
         Some(_) => ", with autoscalers at their maximum",
         None => "; with everything up, autoscalers are at their maximum",
@@ -81,7 +80,9 @@ fn by_month(record: &Review, loads: &[f64], limits: &[Limit]) -> MonthlyChart {
             capacities.collect(),
         ))
     });
-    let by_mix = timeline_of(record)
+    let by_mix = record
+        .timeline
+        .as_ref()
         .zip(limits.first())
         .filter(|_| bottlenecks::is_mixed(record));
     let by_mix = by_mix.map(|(timeline, limit)| {

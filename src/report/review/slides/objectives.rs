@@ -13,7 +13,6 @@ use crate::words::capital;
 
 use itertools::{Itertools, chain};
 use study::review::{Case, Concern, Level, LoadRow, Review, ReviewOutcome};
-use study::{studied_at, timeline_of};
 
 /// A load at which a system was tested.
 pub(crate) struct SloRow<'a> {
@@ -30,7 +29,10 @@ pub(crate) fn rows(record: &Review) -> Vec<SloRow<'_>> {
         has_plan,
         level: dates::level(record, row),
     };
-    let busiest = timeline_of(record).and_then(|timeline| timeline.busiest.as_ref());
+    let busiest = record
+        .timeline
+        .as_ref()
+        .and_then(|timeline| timeline.busiest.as_ref());
     let shown = record.loads.iter().filter(|row| match row.level {
         // The mean load tells something only if even it is too much.
         Level::Mean => row.cells.first().is_some_and(|cell| !cell.trial.holds),
@@ -193,7 +195,7 @@ pub(crate) fn deployments(record: &Review) -> Option<Slide> {
             .find(|cell| cell.case == Case::Deployment)
             .map(words::verdict)
     };
-    let peak = record.peak().filter(|_| studied_at(record).is_none())?;
+    let peak = record.peak().filter(|_| record.studied_at.is_none())?;
     let today = result(peak)?;
     let affected = record
         .deployment_causes
@@ -263,7 +265,7 @@ pub(crate) fn workloads(record: &Review) -> Option<Slide> {
         ];
         let found = found.map(|text| {
             only_if(
-                studied_at(record).is_none(),
+                record.studied_at.is_none(),
                 text.unwrap_or(NOTHING.to_owned()),
             )
         });
@@ -317,7 +319,7 @@ pub(crate) fn workloads(record: &Review) -> Option<Slide> {
             plural(record.warnings.len() as u64, "warning")
         )
     });
-    let about = match studied_at(record) {
+    let about = match record.studied_at {
         Some(_) => {
             "today's system is overloaded at this peak, so it has no steady availability or latency"
         }

@@ -51,7 +51,7 @@ pub(crate) fn slide(record: &Review) -> Option<Slide> {
         load(surge.load),
         if is_peak {
             "today's peak"
-        } else if study::studied_at(record).is_some() {
+        } else if record.studied_at.is_some() {
             "a load that it carries"
         } else {
             "a load near the capacity"

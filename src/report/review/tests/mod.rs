@@ -130,10 +130,7 @@ fn check_sums(record: &Review) {
     let by_service = costs::total(&Vec::from_iter(&record.needs), costs::HORIZON).unwrap();
     assert!((by_service - plan.timeline.months.last().unwrap().cost.unwrap()).abs() < 1e-6);
     let added = plan.ends.horizon.cost.unwrap() - plan.ends.cost_today.unwrap();
-    let patched = record
-        .recommendations
-        .iter()
-        .filter(|fix| !study::is_optional(fix));
+    let patched = record.recommendations.iter().filter(|fix| !fix.is_optional);
     let together = record
         .together
         .as_ref()
@@ -195,7 +192,7 @@ fn check_media(record: &Review, headroom: &Headroom) {
         words::resource(named.unwrap())
     );
     assert!(media["system"].contains(&words::whole_percent(first.used.busy)));
-    let left = study::timeline_of(record).unwrap().fills[0].left_today;
+    let left = record.timeline.as_ref().unwrap().fills[0].left_today;
     for place in ["html", "headroom"] {
         let busy = words::whole_percent(first.used.busy / left);
         assert!(media[place].contains(&busy), "{place}");

@@ -13,7 +13,8 @@ const MAX_SERVICES: usize = 2;
 
 /// The services whose instances change most; `None` if none do.
 pub(super) fn picture(record: &RunRecord) -> Option<Picture> {
-    let mut services = Vec::from_iter(record.instance_series().filter(|(_, own)| churn(own) > 0.0));
+    let all = record.series.instances.iter();
+    let mut services = Vec::from_iter(all.filter(|(_, own)| churn(own) > 0.0));
     services.sort_by(|a, b| churn(b.1).total_cmp(&churn(a.1)));
     let shown = services.iter().take(MAX_SERVICES);
     let mut plots = Vec::from_iter(shown.map(|(name, own)| plot(record, name, own)));

@@ -98,10 +98,8 @@ pub fn timeseries(record: &RunRecord) -> Result<Vec<u8>, Error> {
 
 /// The names of the columns that count instances, and their values by service.
 fn instances(record: &RunRecord) -> (Vec<String>, BTreeMap<&str, Vec<Vec<f64>>>) {
-    let versions = record
-        .instance_series()
-        .map(|(_, own)| own.ready.len())
-        .max();
+    let instances = &record.series.instances;
+    let versions = instances.values().map(|own| own.ready.len()).max();
     let mut names = Vec::from_iter(
         versions
             .iter()
@@ -109,13 +107,13 @@ fn instances(record: &RunRecord) -> (Vec<String>, BTreeMap<&str, Vec<Vec<f64>>>)
     );
     let versions = versions.filter(|versions| *versions > 1).unwrap_or(0);
     names.extend((0..versions).map(|version| format!("ready_v{version}")));
-    let values = record.instance_series().map(|(service, own)| {
+    let values = instances.iter().map(|(service, own)| {
         let mut ready = Vec::new();
         own.ready
             .iter()
             .for_each(|version| add(&mut ready, version));
         (
-            service,
+            service.as_str(),
             [&[ready, own.pods.clone()][..], &own.ready].concat(),
         )
     });

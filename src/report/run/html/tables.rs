@@ -109,7 +109,7 @@ fn cell(record: &RunRecord, metric: &str, row: &Row, entry: &Entry) -> Cell {
             let objective =
                 objectives.find(|o| format!("{}.{}", o.workload, o.objective) == metric);
             let cell = Cell::beside(format, *estimate, objective.map(|o| o.target));
-            cell.bad_if(objective.is_some_and(|o| o.verdict() == Verdict::Missed))
+            cell.bad_if(objective.is_some_and(|o| o.verdict == Verdict::Missed))
         }
         Some(Value::Count(n)) => {
             let is_alarming = *n > 0 && ALARMING.contains(&row.key.as_str());

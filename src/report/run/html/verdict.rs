@@ -21,7 +21,7 @@ const SHOWN: usize = 6;
 pub(crate) fn draw(record: &RunRecord, before: &Snapshot) -> Markup {
     let (words, tone) = headline(record);
     let mut objectives: Vec<&ObjectiveRecord> = stated(record).collect();
-    objectives.sort_by_key(|o| o.verdict().strength());
+    objectives.sort_by_key(|o| o.verdict.strength());
     let harms = harms(record).into_iter().map(|((sign, tone), text)| html! { span.mark.(tone.class()) { (sign) } " " b { (prose(&text)) } });
     let objectives = objectives
         .into_iter()

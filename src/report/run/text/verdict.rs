@@ -43,7 +43,7 @@ pub(super) fn write(record: &RunRecord, most: usize, doc: &mut Document) {
     doc.more(harms.len(), most, "such harms");
 
     let all = Vec::from_iter(
-        stated(record).sorted_by_key(|slo| (slo.verdict().strength(), slo.value.is_none())),
+        stated(record).sorted_by_key(|slo| (slo.verdict.strength(), slo.value.is_none())),
     );
     let (shown, others) = all.split_at(most.min(all.len()));
     let remarks = Vec::from_iter(shown.iter().map(|slo| remarks(record, slo)));
@@ -71,11 +71,11 @@ pub(super) fn write(record: &RunRecord, most: usize, doc: &mut Document) {
     if !record.warnings.iter().any(|warning| is_incomplete(warning))
         && all
             .iter()
-            .any(|slo| slo.verdict() == Verdict::Met && *slo.confidence == *"unknown")
+            .any(|slo| slo.verdict == Verdict::Met && *slo.confidence == *"unknown")
     {
         doc.note("A ✓ of one run has no interval, and other runs may miss; add --replications.");
     }
-    let by_verdict = others.iter().map(|slo| slo.verdict()).dedup_with_count();
+    let by_verdict = others.iter().map(|slo| slo.verdict).dedup_with_count();
     let mut counts = by_verdict.map(|(number, verdict)| match verdict {
         Verdict::Missed => format!("{number} missed"),
         Verdict::Unclear => format!("{number} too close to tell"),
@@ -109,7 +109,7 @@ pub(crate) fn harms(record: &RunRecord) -> Vec<(Mark, String)> {
                 format!("`{name}` loses {lost}; `slo.queues.{name}.lost` can allow a share")
             }
             Harm::Hanging => format!("{share} of the users of `{name}` hang"),
-            other if slo.verdict() == Verdict::Unclear => {
+            other if slo.verdict == Verdict::Unclear => {
                 format!("in some runs, {}", harm(other, &slo.workload))
             }
             other => harm(other, &slo.workload),
@@ -142,12 +142,7 @@ pub(crate) fn harms(record: &RunRecord) -> Vec<(Mark, String)> {
 pub(crate) fn headline(record: &RunRecord) -> (String, Tone) {
     let (model, all) = (&record.model, stated(record).count());
     let judged = stated(record).filter(|slo| !is_without_data(record, slo));
-    let with = |verdict| {
-        judged
-            .clone()
-            .filter(|slo| slo.verdict() == verdict)
-            .count()
-    };
+    let with = |verdict| judged.clone().filter(|slo| slo.verdict == verdict).count();
     let [met, missed, unclear] = [Verdict::Met, Verdict::Missed, Verdict::Unclear].map(with);
     let some = |number: usize| match (number, all) {
         (_, 1) => "its SLO".to_owned(),
@@ -202,19 +197,19 @@ pub(crate) fn headline(record: &RunRecord) -> (String, Tone) {
 
 /// The SLOs that are missed.
 pub(crate) fn missed(record: &RunRecord) -> impl Iterator<Item = &ObjectiveRecord> {
-    stated(record).filter(|slo| slo.verdict() == Verdict::Missed)
+    stated(record).filter(|slo| slo.verdict == Verdict::Missed)
 }
 
 /// Whether an SLO is about a workload without requests.
 pub(crate) fn is_without_data(record: &RunRecord, objective: &ObjectiveRecord) -> bool {
     let workload = record.workloads.get(&objective.workload);
-    objective.verdict() != Verdict::Missed
+    objective.verdict != Verdict::Missed
         && objective.value.is_none()
         && workload.is_some_and(|workload| workload.count("issued") == 0)
 }
 
 pub(crate) fn mark(objective: &ObjectiveRecord) -> Mark {
-    match objective.verdict() {
+    match objective.verdict {
         Verdict::Met => MET,
         Verdict::Missed => MISSED,
         Verdict::Unclear => TOO_CLOSE,
@@ -225,7 +220,7 @@ pub(crate) fn mark(objective: &ObjectiveRecord) -> Mark {
 pub(crate) fn remarks(record: &RunRecord, slo: &ObjectiveRecord) -> Vec<String> {
     let key = MetricKey::from(slo);
     let extent = match key.figure {
-        Figure::Latency(_) if slo.verdict() == Verdict::Met => {
+        Figure::Latency(_) if slo.verdict == Verdict::Met => {
             let succeeded = record
                 .workloads
                 .get(key.component)
@@ -246,11 +241,15 @@ pub(crate) fn remarks(record: &RunRecord, slo: &ObjectiveRecord) -> Vec<String> 
         }
         _ => None,
     };
-    let doubt = slo.doubt.clone().filter(|_| record.stopped.is_none());
-    [extent, doubt, slo.budget.as_ref().map(spent)]
-        .into_iter()
-        .flatten()
-        .collect()
+    let doubt = slo.doubt.as_ref().filter(|_| record.stopped.is_none());
+    [
+        extent,
+        doubt.map(ToString::to_string),
+        slo.budget.as_ref().map(spent),
+    ]
+    .into_iter()
+    .flatten()
+    .collect()
 }
 
 /// `this run uses 0.16 % of the error budget of 43.2 min, or 518,000 requests`.

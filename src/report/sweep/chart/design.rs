@@ -10,7 +10,6 @@ use crate::units::{joined, only_if};
 use crate::words::shorten::shorten;
 use itertools::Itertools;
 use std::collections::BTreeMap;
-use study::SweepDesign;
 use study::objectives::{Objective, Verdict};
 use study::record::Estimate;
 use study::sweep::{Outline, SweepRecord, ValueType};
@@ -69,7 +68,7 @@ impl<'a> Design<'a> {
         let (names, ranking, stated) = (
             Names::of(outline),
             Ranking::of(outline, record),
-            SweepDesign::of(record),
+            &record.design,
         );
         let mut axes: Vec<Dimension> = Vec::new();
         let paths = Vec::from_iter(outline.axes.iter().map(|axis| &*axis.path));
@@ -150,19 +149,12 @@ impl<'a> Design<'a> {
 
     /// The axis of a metric that has these values.
     pub(super) fn y_axis(&self, figure: usize, values: &[f64]) -> Axis {
-        Axis::of_scale(
-            SweepDesign::of(self.record).is_y_log,
-            self.figure(figure).1,
-            values,
-        )
+        Axis::of_scale(self.record.design.is_y_log, self.figure(figure).1, values)
     }
 
     /// A metric in words.
     pub(super) fn words(&self, figure: usize) -> String {
-        if let Some(label) = SweepDesign::of(self.record)
-            .labels
-            .get(self.figure(figure).0)
-        {
+        if let Some(label) = self.record.design.labels.get(self.figure(figure).0) {
             return label.clone();
         }
         let names = self.figures.iter().map(|other| self.figure(*other).0);

@@ -8,7 +8,6 @@ use crate::media::chart::picture::{Body, Picture};
 use crate::media::chart::plot::{Color, Curve, CurveKind, Pattern, Plot, Rule};
 use crate::units::joined;
 use itertools::Itertools;
-use study::SweepDesign;
 use study::Unit;
 
 /// The largest number of lines in a panel.
@@ -177,8 +176,7 @@ fn plots(design: &Design<'_>, figure: usize) -> Vec<Plot> {
     let ribbons = curves.clone().filter_map(|curve| curve.interval.as_ref());
     let ends = ribbons.flat_map(|ribbon| ribbon.low.iter().chain(&ribbon.high));
     // An interval that reaches down to 0 must not rule out a log scale.
-    let may_be_log =
-        unit == Unit::Milliseconds || SweepDesign::of(design.record).is_y_log == Some(true);
+    let may_be_log = unit == Unit::Milliseconds || design.record.design.is_y_log == Some(true);
     let ends = ends.filter(|end| !may_be_log || **end > 0.0);
     let values = curves.flat_map(|curve| &curve.y).chain(ends);
     let rules = Vec::from_iter(

@@ -22,7 +22,6 @@ use crate::units::{
 use crate::words::slo::missing;
 use design::Design;
 use rayon::prelude::*;
-use study::SweepDesign;
 use study::Unit;
 use study::objectives::Verdict;
 use study::sweep::{Outline, SweepRecord, ValueType};
@@ -90,7 +89,7 @@ pub(super) fn figures<'a>(
 
 /// Warnings if the charts cannot be laid out as the experiment's `figure` says.
 pub(super) fn unused_keys(outline: &Outline, record: &SweepRecord) -> Vec<String> {
-    let stated = SweepDesign::of(record);
+    let stated = &record.design;
     let has_places = stated.places.iter().any(Option::is_some);
     let [is_x_log, is_y_log] =
         [stated.is_x_log, stated.is_y_log].map(|is_log| is_log == Some(true));
@@ -188,7 +187,7 @@ pub(crate) fn paper_figures(outline: &Outline, record: &SweepRecord) -> Vec<File
 
 /// The experiment's `y_range`, if it has the unit of a metric. Bare numbers suit every metric.
 fn y_range(record: &SweepRecord, metric: &str) -> Option<[f64; 2]> {
-    let ends = SweepDesign::of(record).y_range.as_ref()?;
+    let ends = record.design.y_range.as_ref()?;
     let kind = ValueType::of(ends.iter().map(String::as_str));
     let unit = record
         .figures

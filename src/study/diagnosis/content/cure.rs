@@ -52,8 +52,9 @@ pub struct Cure {
     pub hides: bool,
     /// The objectives, without and with it.
     pub figures: Vec<CuredFigure>,
+    /// Its row in the table of fixes.
     #[serde(flatten)]
-    pub(crate) row: FixRow,
+    pub row: FixRow,
     /// The replications with it.
     pub replications: u32,
     /// The hardware that it adds.
@@ -204,10 +205,10 @@ pub struct CureSearch {
     pub recoveries: Vec<Recovery>,
     /// What the `results` of the fixes are compared with.
     #[serde(default)]
-    pub(crate) table: Option<FixTable>,
+    pub table: Option<FixTable>,
     /// The changes of `--with` and of the model's `scenarios` that are no fixes, each with its `objection`.
     #[serde(default)]
-    pub(crate) declined: Vec<Cure>,
+    pub declined: Vec<Cure>,
     /// Usual remedies that do not help alone.
     pub no_help: Vec<NoHelp>,
     /// The number of changes that were run.

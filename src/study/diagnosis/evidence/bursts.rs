@@ -182,14 +182,6 @@ pub(crate) fn unintended(record: &RunRecord) -> impl Iterator<Item = &CauseCount
     (record.causes.counts.iter()).filter(|row| !is_intended(record, row))
 }
 
-/// The degraded responses to requests that were issued after the warm-up, as the figures of the run.
-pub(crate) fn degraded_rows(record: &RunRecord) -> Vec<&CauseCount> {
-    // Folders of older versions have rows for the warm-up.
-    let first = (record.series.warmup_s / record.series.window_s) as usize;
-    let rows = record.causes.degraded.iter();
-    rows.filter(|row| row.window as usize >= first).collect()
-}
-
 /// The windows by which the others are judged.
 fn calm_windows(record: &RunRecord, ended: &[u64]) -> Range<usize> {
     let measured = measured(record);

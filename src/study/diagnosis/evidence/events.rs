@@ -81,7 +81,7 @@ impl<'a> Event<'a> {
 
     /// All that the model has, by their start, as they are at some time. Older folders do not list them.
     pub(crate) fn all(record: &'a RunRecord, time_s: f64) -> impl Iterator<Item = Self> {
-        record.written_events().iter().map(move |event| Self {
+        record.clues.limits.events.iter().map(move |event| Self {
             id: Some(&event.path),
             kind: EventKind::of(&event.path),
             label: &event.label,
@@ -91,7 +91,7 @@ impl<'a> Event<'a> {
 
     /// What the model says of it.
     pub(crate) fn written(self, record: &'a RunRecord) -> Option<&'a WrittenEvent> {
-        let mut events = record.written_events().iter();
+        let mut events = record.clues.limits.events.iter();
         events.find(|event| Some(&*event.path) == self.id)
     }
 
@@ -125,7 +125,7 @@ pub(crate) fn measured(record: &RunRecord) -> Range<usize> {
 
 /// The windows in which events begin, in order. What is there from the start, or strikes at random times, has none.
 pub(crate) fn event_starts(record: &RunRecord) -> Vec<usize> {
-    let starts = match record.written_events() {
+    let starts = match &record.clues.limits.events[..] {
         [] => Vec::from_iter(record.causes.events.iter().map(|span| span.from_s)),
         events => Vec::from_iter(events.iter().filter_map(|event| event.start_s)),
     };

@@ -44,7 +44,12 @@ impl View<'_> {
 
     /// Whether clearly more requests of a workload have a symptom in these windows than one of its SLOs allows.
     pub(crate) fn misses_slo(&self, workload: &str, symptom: Symptom) -> bool {
-        let limit_ms = self.record.slow_series(workload).map(|slow| slow.limit_ms);
+        let limit_ms = self
+            .record
+            .series
+            .slow
+            .get(workload)
+            .map(|slow| slow.limit_ms);
         let own = self
             .record
             .slo

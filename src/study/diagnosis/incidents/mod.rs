@@ -6,7 +6,7 @@ pub(crate) mod triggers;
 mod weighing;
 
 use super::content::diagnosis::{Diagnosis, Incident, Reason, Recovered, Symptom};
-use super::evidence::bursts::{self, MIN_SHARE_OF_BURST, MIN_STEADY_SHARE, degraded_rows};
+use super::evidence::bursts::{self, MIN_SHARE_OF_BURST, MIN_STEADY_SHARE};
 use super::evidence::view::{MAX_QUIET_WINDOWS, View};
 use super::evidence::witness::{self, Harm, Witness, core_windows, ranked};
 use super::evidence::{backlog, periods};
@@ -118,7 +118,7 @@ impl<'a> Finder<'a> {
 
     /// The same for degraded responses.
     fn degraded(&mut self) {
-        let (record, mut rows) = (self.record, degraded_rows(self.record));
+        let (record, mut rows) = (self.record, Vec::from_iter(&self.record.causes.degraded));
         if rows.is_empty() {
             return;
         }
@@ -214,7 +214,7 @@ impl<'a> Finder<'a> {
     fn slow(&mut self, subject: &str, profile: &Profile, [slow, ordinary]: [&[Witness<'_>]; 2]) {
         let record = self.record;
         let has_limit = profile.objective.is_some() || profile.has_default_limit;
-        let episodes = match (queue_of(subject), record.slow_series(subject)) {
+        let episodes = match (queue_of(subject), record.series.slow.get(subject)) {
             (Some(queue), _) if has_limit => {
                 periods::of_messages(record, queue, profile.limit_ms / 1e3, &self.before)
             }

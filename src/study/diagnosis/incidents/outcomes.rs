@@ -196,7 +196,9 @@ fn incident(
 /// Dead letters have chains, and so are an incident of their own.
 fn lost_messages<'a>(record: &RunRecord, name: &'a str, queue: &Entry) -> Vec<Source<'a>> {
     let is_purged = record
-        .written_events()
+        .clues
+        .limits
+        .events
         .iter()
         .any(|event| event.path == format!("queues.{name}.purge_at"));
     let dropped = match (is_purged, View::whole(record).is_full(name)) {

@@ -3,7 +3,6 @@
 use super::triggers::likely_triggers;
 use crate::diagnosis::causes::{self, worse};
 use crate::diagnosis::content::diagnosis::{Factor, Incident, Reason, Symptom};
-use crate::diagnosis::evidence::bursts::degraded_rows;
 use crate::diagnosis::evidence::witness::{self, Witness, leading, ranked};
 use crate::diagnosis::limits;
 use crate::record::mechanism::Role;
@@ -18,7 +17,7 @@ const MAX_ROOT_CAUSES: usize = 3;
 
 /// The root causes of the failures of a workload or a queue, and those of its slow requests; the strongest first.
 pub(crate) fn root_causes(record: &RunRecord, subject: &str) -> [Vec<Factor>; 2] {
-    let rows = record.causes.counts.iter().chain(degraded_rows(record));
+    let rows = record.causes.counts.iter().chain(&record.causes.degraded);
     let rows = Vec::from_iter(rows.filter(|row| row.workload == subject));
     let times = |fate| {
         record.profile(subject).map_or(Vec::new(), |profile| {

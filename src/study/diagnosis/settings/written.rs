@@ -92,11 +92,9 @@ pub(crate) fn written_limits(model: &Model, record: &RunRecord) -> Limits {
 }
 
 impl RunRecord {
-    /// Empty in folders of older versions.
+    /// The limits and timers of the parts of the model that the run names.
     pub(crate) fn limits(&self) -> &[Limit] {
-        let Some(Limits { written, found, .. }) = self.kept_limits() else {
-            return &[];
-        };
+        let Limits { written, found, .. } = &*self.clues.limits;
         found.get_or_init(|| {
             let Some((sources, owners, conflicts)) = written else {
                 return Vec::new();

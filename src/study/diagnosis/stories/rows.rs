@@ -123,7 +123,9 @@ impl Comparison<'_> {
         let record = self.during.record;
         let profile = record.profile(&slow.subject)?;
         let counted_ms = record
-            .slow_series(&slow.subject)
+            .series
+            .slow
+            .get(&slow.subject)
             .map(|series| series.limit_ms);
         let column = match profile.objective.as_deref() {
             Some(_) if counted_ms == Some(profile.limit_ms) => return None,
@@ -184,7 +186,9 @@ fn words(
         (_, C::SlowShare) => {
             let limit_ms = view
                 .record
-                .slow_series(name)
+                .series
+                .slow
+                .get(name)
                 .map_or(0.0, |slow| slow.limit_ms);
             format!("requests of {name} over {}", duration(limit_ms))
         }

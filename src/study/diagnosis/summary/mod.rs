@@ -12,7 +12,7 @@ use super::content::explanation::{
     Advice, Background, Burst, BurstWorkload, DegradedAnswers, End, Explanation, Finding,
     FindingKind, Root,
 };
-use super::evidence::bursts::{self, MIN_SHARE_OF_BURST, degraded_rows};
+use super::evidence::bursts::{self, MIN_SHARE_OF_BURST};
 use super::evidence::view::MAX_QUIET_WINDOWS;
 use super::evidence::witness;
 use super::{stories, units};
@@ -30,7 +30,7 @@ pub fn explain(record: &RunRecord) -> Explanation {
 }
 
 /// The explanation of a run, and its diagnosis.
-pub(crate) fn explain_and_diagnose(record: &RunRecord) -> (Explanation, Diagnosis) {
+pub fn explain_and_diagnose(record: &RunRecord) -> (Explanation, Diagnosis) {
     let diagnosis = stories::diagnose(record);
     (explain_with(record, &diagnosis), diagnosis)
 }
@@ -264,7 +264,7 @@ fn background(record: &RunRecord, ranges: &[Range<usize>], rows: &[&CauseCount])
 }
 
 fn degraded(record: &RunRecord) -> Option<DegradedAnswers> {
-    let rows = degraded_rows(record);
+    let rows = Vec::from_iter(&record.causes.degraded);
     (!rows.is_empty()).then(|| DegradedAnswers {
         requests: record.workloads.values().map(|it| it.count("issued")).sum(),
         degraded: rows.iter().map(|row| row.count).sum(),

@@ -124,7 +124,7 @@ impl PooledProfiles {
         parts: &ModelParts<'_>,
         tails: &BTreeMap<Subject, f64>,
         slo: &[ObjectiveRecord],
-    ) -> Vec<(String, Profile)> {
+    ) -> BTreeMap<String, Profile> {
         let model = parts.model;
         let sampled = self.0.iter().filter(|(_, sums)| !sums.weights.is_empty());
         let named = sampled.map(|(&subject, sums)| {

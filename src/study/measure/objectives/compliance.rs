@@ -1,7 +1,7 @@
 //! Whether settings meet the objectives of their models, for tables of several settings.
 
 use crate::measure::objectives::{Harm, Objective, Verdict, WORST};
-use crate::record::Estimate;
+use crate::record::{Doubt, Estimate};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::cmp::Ordering;
@@ -30,7 +30,8 @@ pub struct ObjectiveVerdict {
     pub verdict: Verdict,
     /// Why the verdict is unclear, and what would settle it; or that the target is a limit which the search has set itself.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub doubt: Option<String>,
+    #[schemars(with = "Option<String>")]
+    pub doubt: Option<Doubt>,
 }
 
 /// Whether an objective holds; by the `mean` of the run where its verdict is unclear. That mean cannot show that an error

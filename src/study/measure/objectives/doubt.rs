@@ -5,7 +5,7 @@ use crate::measure::key::Figure;
 use crate::measure::metrics::{Basis, Unit};
 use crate::measure::observed::per;
 use crate::measure::sample::{Bounds, ENOUGH_STRIKES, ERROR, Recurring, Sample, Tally};
-use crate::record::Withheld;
+use crate::record::{Doubt, Withheld};
 use stats::student_t_quantile;
 
 /// Advice asks for this many times the least that could do, so that chance does not spoil it.
@@ -130,13 +130,12 @@ pub(super) fn overspent(objective: &Objective, sample: &Sample<'_>, value: f64) 
     ))
 }
 
-/// Marks a limit that a search has set itself. The released records of objectives cannot get a field for that.
-pub fn limit_note(limit: &Objective) -> String {
-    format!(
-        "`{}` has no SLO, so the search keeps it within a percentage point of the baseline; set your own limit with `slo.{}`",
-        limit.metric(),
-        limit.objective
-    )
+/// What is said of a limit that a search has set itself.
+pub(crate) fn default_limit(limit: &Objective) -> Doubt {
+    Doubt::DefaultLimit {
+        metric: limit.metric(),
+        key: format!("slo.{}", limit.objective),
+    }
 }
 
 /// `the fault "crash db" never struck; …`.

@@ -10,14 +10,14 @@
 
 use super::compliance::{Compliance, ObjectiveVerdict};
 use super::doubt::{
-    AFTERMATH, NO_MESSAGES, NO_REQUESTS, NOT_STEADY, UNFINISHED, doubt, limit_note, overspent,
+    AFTERMATH, NO_MESSAGES, NO_REQUESTS, NOT_STEADY, UNFINISHED, default_limit, doubt, overspent,
 };
 use super::judgement::{Judged, Judgement, WORST};
 use crate::measure::key::{Figure, Kind, MetricKey};
 use crate::measure::metrics::Metrics;
 use crate::measure::objectives::{Objective, objectives_of};
 use crate::measure::sample::{Bounds, ERROR, Sample};
-use crate::record::{Estimate, Harm, Verdict};
+use crate::record::{Doubt, Estimate, Harm, Verdict};
 use model::Model;
 
 /// A stable backlog seems to grow now and then: by less than this share on average, or in fewer of the replications.
@@ -88,8 +88,10 @@ impl Objectives {
         let shown = each.filter(|(_, judged)| judged.is_shown());
         let finished = |(criterion, mut judged): (_, Judged)| {
             if !is_finished {
-                (judged.one.verdict, judged.one.doubt) =
-                    (Verdict::Unclear, Some(UNFINISHED.to_owned()));
+                (judged.one.verdict, judged.one.doubt) = (
+                    Verdict::Unclear,
+                    Some(Doubt::Unsettled(UNFINISHED.to_owned())),
+                );
             }
             (criterion, judged)
         };
@@ -135,7 +137,10 @@ impl Objectives {
                     .iter()
                     .any(|it| is_of_orders() || *it == one.objective.workload)
             {
-                (one.verdict, one.doubt) = (Verdict::Unclear, Some(NOT_STEADY.to_owned()));
+                (one.verdict, one.doubt) = (
+                    Verdict::Unclear,
+                    Some(Doubt::Unsettled(NOT_STEADY.to_owned())),
+                );
             }
         }
         each
@@ -196,9 +201,9 @@ impl Criterion {
             },
             verdict,
             doubt: if self.is_implied && self.objective.harm().is_none() {
-                Some(limit_note(&self.objective))
+                Some(default_limit(&self.objective))
             } else {
-                doubt
+                doubt.map(Doubt::Unsettled)
             },
         };
         Judged {

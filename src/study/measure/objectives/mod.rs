@@ -18,8 +18,7 @@ use crate::measure::figures::times::Statistic;
 use crate::measure::key::{Figure, Kind, MetricKey};
 use crate::measure::metrics::Unit;
 use crate::measure::sample::Sample;
-use crate::record::{Budget, ObjectiveRecord};
-use model::allowed_lost_writes;
+use crate::record::{Budget, Doubt, ObjectiveRecord};
 use model::{Model, QuantileLimits};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -166,13 +165,13 @@ pub(crate) fn objectives_of(model: &Model) -> Vec<Objective> {
             Figure::Delay(at).of(&model.queues[*queue])
         }));
     }
-    for (queue, limit) in &model.slo.losses.messages {
+    for (queue, limit) in &model.slo.lost_messages {
         objectives.push(Objective::of(
             Figure::Lost.of(&model.queues[*queue]),
             *limit,
         ));
     }
-    for (service, limit) in allowed_lost_writes(model) {
+    for (service, limit) in &model.slo.lost_writes {
         let key = Kind::Group.key(&model.services[*service].name, Figure::LostWrites);
         objectives.push(Objective::of(key, *limit));
     }
@@ -183,8 +182,7 @@ pub(crate) fn objectives_of(model: &Model) -> Vec<Objective> {
     objectives.extend(
         model
             .slo
-            .losses
-            .orders
+            .wrong_orders
             .map(|limit| Objective::of(wrong, limit)),
     );
     objectives
@@ -223,16 +221,13 @@ pub(crate) fn records(
         let requests = sample.tally.trials(criterion.at) as f64;
         let requests = requests / f64::from(sample.tally.replications);
 
-        let mut implied = criterion
-            .is_implied
-            .then(|| ObjectiveRecord::IMPLIED.to_owned());
-        if let Some(text) = implied.as_mut().filter(|_| objective.can_be_stated()) {
-            *text += &format!("; `{}` can allow a share", objective.path());
-        }
+        let implied = criterion.is_implied.then(|| Doubt::Implied {
+            allowed_by: objective.can_be_stated().then(|| objective.path()),
+        });
         ObjectiveRecord {
             target: objective.target,
             value,
-            verdict: Some(judged.verdict),
+            verdict: judged.verdict,
             doubt: implied.or(judged.doubt),
             met: is_finished && value.is_some() && margin >= 0.0,
             confidence: match (judged.verdict, criterion.is_sure(sample)) {

@@ -3,25 +3,11 @@
 use super::{Dependence, Ranges};
 use crate::measure::key::MetricKey;
 use crate::measure::objectives::Verdict;
-use crate::record::{ObjectiveRecord, RunRecord};
-use itertools::Itertools;
-
-/// How the doubt of such an objective begins.
-const DEPENDS_ON: &str = "depends on ";
+use crate::record::{Doubt, RunRecord};
 
 impl Dependence {
-    pub(crate) fn doubt(&self) -> String {
-        let mut paths = self.depends_on.iter().map(|on| &on.path);
-        format!("{DEPENDS_ON}{}", paths.join(", "))
-    }
-}
-
-impl ObjectiveRecord {
-    /// Whether it is unclear because assumed values decide it.
-    pub fn depends(&self) -> bool {
-        self.doubt
-            .as_ref()
-            .is_some_and(|doubt| doubt.starts_with(DEPENDS_ON))
+    pub(crate) fn doubt(&self) -> Doubt {
+        Doubt::DependsOn(self.depends_on.iter().map(|on| on.path.clone()).collect())
     }
 }
 
@@ -34,7 +20,7 @@ impl RunRecord {
                 .iter()
                 .find_map(|all| all.of_objective(None, &metric));
             if let Some(found) = found {
-                (one.verdict, one.doubt) = (Some(Verdict::Unclear), Some(found.doubt()));
+                (one.verdict, one.doubt) = (Verdict::Unclear, Some(found.doubt()));
                 one.confidence = "unclear".into();
             }
         }

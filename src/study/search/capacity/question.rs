@@ -4,7 +4,7 @@ use super::case::{Search, SearchResult, curve_runs};
 use super::runner::LoadRunner;
 use super::{Bounded, CONFIDENCE, Capacity, CapacityPlan, Case};
 use crate::StudyError;
-use crate::measure::objectives::doubt::limit_note;
+use crate::measure::objectives::doubt::default_limit;
 use crate::measure::objectives::{Judged, Verdict};
 use crate::search::{losses, rounded, saturation};
 use crate::trials::bench::ModelBench;
@@ -121,7 +121,9 @@ impl<'a> CapacityQuestion<'a> {
         }
         let objectives = shown(&mut found);
         let limits = objectives.iter().filter(|judged| judged.is_limit());
-        let mut notes = Vec::from_iter(limits.map(|limit| limit_note(&limit.one.objective)));
+        let default_limits = Vec::from_iter(limits.map(|limit| limit.one.objective.clone()));
+        let notes = default_limits.iter().map(default_limit);
+        let mut notes = Vec::from_iter(notes.map(String::from));
         if notes.is_empty() {
             notes = self.bench.baseline.notes(&model);
         }
@@ -138,6 +140,7 @@ impl<'a> CapacityQuestion<'a> {
         );
         Ok(Capacity {
             assumptions: None,
+            default_limits,
             stopped: progress
                 .is_stopped()
                 .then(|| stopped(&progress.why_stopped(), &found, wanted)),

@@ -60,7 +60,7 @@ pub(super) fn figures(both: [&Variant<'_>; 2], rules: Rules) -> (Vec<ChangedFigu
     for key in both[1].metrics().iter().map(Metric::key) {
         if key.harm().is_some_and(|harm| match harm {
             Harm::Wrong => follow_orders,
-            Harm::LostWrites => !model::allowed_lost_writes(&both[1].model).is_empty(),
+            Harm::LostWrites => !both[1].model.slo.lost_writes.is_empty(),
             _ => true,
         }) {
             let before = renamed

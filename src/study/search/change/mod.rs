@@ -7,7 +7,7 @@ mod cases;
 mod judge;
 mod record;
 
-pub use record::{Change, ChangeCase, ChangeOutcome, ChangedFigure, Dependence, OtherOutcome};
+pub use record::{Change, ChangeCase, ChangeOutcome, ChangedFigure, Dependence};
 
 use crate::StudyError;
 use crate::measure::wanted::Wanted;

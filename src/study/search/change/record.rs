@@ -43,7 +43,7 @@ pub struct Change {
     #[serde(default)]
     pub not_judged: Vec<String>,
     /// Other assumed values with which a case has another verdict.
-    pub depends: Vec<OtherOutcome>,
+    pub depends: Vec<Dependence>,
     /// The seed of both models.
     pub seed: u64,
     /// The number of replications in all.
@@ -104,9 +104,6 @@ pub struct Dependence {
     /// Its verdict then.
     pub outcome: ChangeOutcome,
 }
-
-/// The name of [`Dependence`] in version 0.1.0.
-pub type OtherOutcome = Dependence;
 
 impl ChangedFigure {
     /// The difference in tolerances; above 0 if the figure got worse.

@@ -79,10 +79,10 @@ impl<'a> Decision<'a> {
             .map(|judged| judged.one.objective.key())
             .eq(seen.map(MetricKey::from))
             && !pairs.any(|(judged, slo)| {
-                (slo.verdict(), judged.one.verdict) == (Verdict::Unclear, Verdict::Missed)
+                (slo.verdict, judged.one.verdict) == (Verdict::Unclear, Verdict::Missed)
             })
             && self.today.variant.compliance().map(|all| all.verdict)
-                == Verdict::weakest(run.slo.iter().map(|slo| slo.verdict()));
+                == Verdict::weakest(run.slo.iter().map(|slo| slo.verdict));
         let count = self.today.replications();
         if agrees || count == run.replications || run.stopped.is_some() {
             return Ok(None);

@@ -45,39 +45,16 @@ pub struct CurePlan {
     pub as_assumed: bool,
     /// Tries only the changes with these ids, so that a test can confirm one candidate.
     pub(super) only_ids: Option<Vec<String>>,
-    pub(super) has_border: bool,
+    /// Also finds up to which load the system holds, which takes about fifty further runs.
+    pub has_border: bool,
     /// The changes that the user wants in the table, by their names.
-    pub(super) given: Vec<(String, Vec<Set>)>,
+    pub given: Vec<(String, Vec<Set>)>,
 }
 
-/// A plan that also finds up to which load the system holds, which takes about fifty further runs.
-pub fn with_border(plan: CurePlan, has_border: bool) -> CurePlan {
-    CurePlan { has_border, ..plan }
-}
-
-/// A plan that also tests these changes of the user, by their names.
-pub fn with_given(plan: CurePlan, given: Vec<(String, Vec<Set>)>) -> CurePlan {
-    CurePlan { given, ..plan }
-}
-
-/// Searches for cures of the model that a template has `loaded` with the sets of `file`, and of which `run` is a run.
+/// Diagnoses a `run` of the model that a template has `loaded` with the sets of `file`, confirms its triggers, and searches
+/// for cures. Without a decision, it makes one.
 ///
 /// The result is the same for any number of threads. If `progress` requests a stop, it has the cures that were confirmed.
-///
-/// # Errors
-/// Only those of any run.
-pub fn cure(
-    template: &Template,
-    loaded: &Loaded,
-    file: ModelFile<'_>,
-    run: &RunRecord,
-    plan: &CurePlan,
-    progress: &Progress,
-) -> Result<(Vec<Cure>, CureSearch), StudyError> {
-    diagnose_and_cure(template, loaded, file, (run, None), plan, progress).map(|(_, found)| found)
-}
-
-/// The same, after the diagnosis of the run with its confirmed triggers. Without a decision, it makes one.
 ///
 /// # Errors
 /// Only those of any run.

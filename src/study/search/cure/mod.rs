@@ -34,12 +34,10 @@ mod trial;
 pub(crate) use amount::Amount;
 pub(crate) use change::{Change, Id, Lever, listed};
 pub(crate) use changes::{Recipe, Setting, Software, moved, policy_settings};
-
-pub use fixes::{CurePlan, cure};
 pub(crate) use leads::Leads;
 pub(crate) use price::Hardware;
 pub(crate) use search::{Budget, Outcome, Search};
 
 pub use decision::Decision;
-pub use fixes::{diagnose_and_cure, with_border, with_given};
+pub use fixes::{CurePlan, diagnose_and_cure};
 pub use reruns::{confirm_triggers, with_profile};

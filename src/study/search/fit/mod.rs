@@ -9,7 +9,6 @@
 mod load;
 mod search;
 
-pub use crate::trials::knob::Knob as Unknown;
 pub use load::{MeasuredLoad, compare};
 
 use crate::StudyError;
@@ -110,24 +109,13 @@ pub struct Fit {
     pub tried: usize,
 }
 
-/// Searches for the values. `model_with` makes the changed model; `None` if the changes exclude each other.
+/// Searches for the values. `model_with` makes the changed model; `None` if the changes exclude each other. Further figures may
+/// have been measured under other loads: those to fit, and those to hold back.
 ///
 /// # Errors
 /// [`StudyError::Stopped`] if it was stopped before the first values were found, [`StudyError::NoMetric`] for a figure
 /// that the model does not have.
 pub fn fit(
-    plan: &FitPlan,
-    model_with: &(dyn Fn(&[Set]) -> Option<Model> + Sync),
-    progress: &Progress,
-) -> Result<Fit, StudyError> {
-    fit_with_loads(plan, [&[], &[]], model_with, progress)
-}
-
-/// [`fit`] with further figures that were measured under other loads: those to fit, and those to hold back.
-///
-/// # Errors
-/// As [`fit`].
-pub fn fit_with_loads(
     plan: &FitPlan,
     [loads, other_loads]: [&[MeasuredLoad]; 2],
     model_with: &(dyn Fn(&[Set]) -> Option<Model> + Sync),

@@ -31,7 +31,7 @@ fn search(unknown: &[&str], fitted: Vec<Target>, held_back: Vec<Target>) -> Fit 
         let loaded = model::read(text, "test.yaml", &(), sets);
         loaded.ok().map(|loaded| loaded.model)
     };
-    fit(&plan, &model, &Progress::new()).unwrap()
+    fit(&plan, [&[], &[]], &model, &Progress::new()).unwrap()
 }
 
 /// In an M/M/1 queue the time is exponential with the rate 1/10 ms - 50/s: its mean is 20 ms.
@@ -95,6 +95,6 @@ fn a_figure_that_does_not_exist_is_named() {
              workloads: {w: {target: s.e, arrivals: {poisson: {rate: 50/s}}}}\n",
         ))
     };
-    let error = fit(&plan, &model, &Progress::new()).unwrap_err();
+    let error = fit(&plan, [&[], &[]], &model, &Progress::new()).unwrap_err();
     assert!(error.to_string().contains("w.latency.p12"), "{error}");
 }

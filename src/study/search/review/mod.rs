@@ -98,7 +98,8 @@ pub struct ReviewPlan {
     /// Does not try other values than the assumed ones.
     pub as_assumed: bool,
     pub(crate) forecast: forecast::Forecast,
-    pub(crate) skips_risks: bool,
+    /// Leaves out deployments, dependencies, surges, downtime and their fixes.
+    pub skips_risks: bool,
 }
 
 /// Reviews the model that a template has `loaded` with the sets of `file`.
@@ -465,10 +466,7 @@ fn own_faults(setup: &Setup<'_>) -> Result<(Option<OwnFaults>, u64), StudyError>
     let roots = bursts.filter_map(|it| it.roots.into_iter().next());
     let roots = roots.sorted_by_key(|root| Reverse(root.failed));
     let causes = roots.map(|root| root.label).unique().collect();
-    let missed = record
-        .slo
-        .iter()
-        .filter(|it| it.verdict() == Verdict::Missed);
+    let missed = record.slo.iter().filter(|it| it.verdict == Verdict::Missed);
     let missed = Vec::from_iter(missed.map(|slo| MetricKey::from(slo).to_string()));
     let events = record.events / u64::from(record.replications);
     Ok((Some(OwnFaults { missed, causes }), events))

@@ -48,7 +48,7 @@ pub struct Recommendation {
     pub not_if: Vec<String>,
     /// Whether `together` leaves it out: it adds hardware that the plan does not need, or a model cannot state it.
     #[serde(default)]
-    pub(crate) is_optional: bool,
+    pub is_optional: bool,
 }
 
 /// A change that was tried, and is not recommended.
@@ -89,7 +89,7 @@ keywords! {
 pub struct Together {
     /// These changes, and how to apply them.
     #[serde(default)]
-    pub(crate) advice: Option<Advice>,
+    pub advice: Option<Advice>,
     /// The objectives at the peak.
     pub peak: LoadRow,
     /// The capacity.

@@ -176,16 +176,16 @@ pub struct Review {
     pub plan: Option<Plan>,
     /// The plan by month; null if no workload has a rate.
     #[serde(default)]
-    pub(crate) timeline: Option<PlanTimeline>,
+    pub timeline: Option<PlanTimeline>,
     /// How long the SLOs are missed after each kind of loss at the peak.
     #[serde(default)]
-    pub(crate) outages: Vec<OutageAfterLoss>,
+    pub outages: Vec<OutageAfterLoss>,
     /// If the system is overloaded at its peak: the lower load of `own_faults`, `dependencies`, `overloads`, `risks` and the fixes.
     #[serde(default)]
-    pub(crate) studied_at: Option<f64>,
+    pub studied_at: Option<f64>,
     /// Whether deployments, dependencies, surges, downtime and their fixes were left out by `no_risks`.
     #[serde(default)]
-    pub(crate) skipped_risks: bool,
+    pub skipped_risks: bool,
     /// What the model or the question lacks, and how to add it.
     pub lacks: Vec<String>,
     /// The `doubts` of the model.

@@ -3,7 +3,7 @@
 //! Months are counted from the review's `start`, which is month 0. Costs are per month, in the model's `currency`.
 
 use super::forecast::HORIZON_MONTHS;
-use super::{Case, LoadRow, Month, Recommendation, Review, ReviewPlan};
+use super::{Case, LoadRow, Month, Review};
 use crate::record::keywords::keywords;
 use crate::search::advice::Advice;
 use crate::search::size::Trial;
@@ -267,55 +267,20 @@ pub struct OutageAfterLoss {
     pub watched_s: f64,
 }
 
-/// `None` without a rate, after a stop, and in a folder of an older version.
-pub fn timeline_of(record: &Review) -> Option<&PlanTimeline> {
-    record.timeline.as_ref()
-}
+impl Review {
+    /// The changes that `together` was measured with; those of the review's patch if it does not have its own.
+    pub fn advice_of_all(&self) -> &Advice {
+        let own = self.together.as_ref().and_then(|all| all.advice.as_ref());
+        own.unwrap_or(&self.advice)
+    }
 
-/// One for each kind of loss with which the SLOs are missed at the peak.
-pub fn outages_of(record: &Review) -> &[OutageAfterLoss] {
-    &record.outages
-}
-
-/// If the system is overloaded: the lower load at which dependencies, surges, downtime and fixes were studied.
-pub fn studied_at(record: &Review) -> Option<f64> {
-    record.studied_at
-}
-
-/// Leaves deployments, dependencies, surges, downtime and their fixes out of a review.
-pub fn skip_risks(plan: &mut ReviewPlan) {
-    plan.skips_risks = true;
-}
-
-/// Whether they were left out.
-pub fn has_skipped_risks(record: &Review) -> bool {
-    record.skipped_risks
-}
-
-/// The changes that `together` was measured with. In folders of older versions, they are those of the review's patch.
-pub fn advice_of_all(record: &Review) -> &Advice {
-    let own = record.together.as_ref().and_then(|all| all.advice.as_ref());
-    own.unwrap_or(&record.advice)
-}
-
-/// Whether a recommendation is left out of `together`, because it adds hardware that the plan does not need, or because a
-/// model cannot state it.
-pub fn is_optional(fix: &Recommendation) -> bool {
-    fix.is_optional
-}
-
-/// The advice of the recommendations and of the plan's steps, and then that of the whole review.
-pub fn all_advice(record: &mut Review) -> impl Iterator<Item = &mut Advice> {
-    let steps = record
-        .timeline
-        .iter_mut()
-        .flat_map(|plan| &mut plan.steps)
-        .map(|step| &mut step.advice);
-    record
-        .recommendations
-        .iter_mut()
-        .map(|fix| &mut fix.advice)
-        .chain(steps)
-        .chain(record.together.iter_mut().flat_map(|all| &mut all.advice))
-        .chain([&mut record.advice])
+    /// The advice of the recommendations and of the plan's steps, and then that of the whole review.
+    pub fn all_advice(&mut self) -> impl Iterator<Item = &mut Advice> {
+        let steps = self.timeline.iter_mut().flat_map(|plan| &mut plan.steps);
+        (self.recommendations.iter_mut())
+            .map(|fix| &mut fix.advice)
+            .chain(steps.map(|step| &mut step.advice))
+            .chain(self.together.iter_mut().flat_map(|all| &mut all.advice))
+            .chain([&mut self.advice])
+    }
 }

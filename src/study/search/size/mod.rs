@@ -24,7 +24,7 @@ pub(crate) use knobs::SizedKnob;
 pub use knobs::Varied;
 pub(crate) use offers::{Running, instances};
 pub use record::{
-    Container, Cores, Dependence, Fewer, Remedy, Size, SizeOutcome, SizedValue, Totals, Trial, Turn,
+    Container, Cores, Dependence, Fewer, Remedy, Size, SizeOutcome, SizedValue, Totals, Trial,
 };
 pub(crate) use remedy::{other_change, redundancy};
 pub(crate) use supply::{Supply, Unit, scales_out};

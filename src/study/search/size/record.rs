@@ -64,10 +64,10 @@ pub struct Size {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub assumed_stateless: Vec<String>,
     /// The assumed values on which the answer depends.
-    pub depends: Vec<Turn>,
+    pub depends: Vec<Dependence>,
     /// For a model that was imported from recordings: the range of its capacity as it is.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) assumptions: Option<Ranges>,
+    pub assumptions: Option<Ranges>,
     /// The random seed.
     pub seed: u64,
     /// The number of replications in all.
@@ -208,6 +208,3 @@ pub struct Remedy {
 
 /// An assumed value with which the answer would be another.
 pub type Dependence = OtherAnswer<SizeOutcome>;
-
-/// The name of [`Dependence`] in version 0.1.0.
-pub type Turn = OtherAnswer<SizeOutcome>;

@@ -1,10 +1,10 @@
-//! How the cells of a sweep are compared, drawn and repeated. None of it changes a cell, and it is stored beside the outline.
+//! How the cells of a sweep are compared, drawn and repeated. None of it changes a cell.
 
-use super::{Outline, SweepRecord, is_condition};
+use super::{Outline, is_condition};
 use crate::search::shell::kept_flags;
 use crate::trials::fairness::changes_conditions;
 use model::{Experiment, Sampling, Set, Template};
-use model::{SCENARIO, StatedDesign, split_scenario, stated_design};
+use model::{SCENARIO, StatedDesign, split_scenario};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -38,7 +38,7 @@ pub struct SweepDesign {
 
 impl SweepDesign {
     /// That of an experiment which this process runs.
-    pub fn new(experiment: &Experiment) -> Self {
+    pub(super) fn new(experiment: &Experiment, template: &Template) -> Self {
         let StatedDesign {
             conditions,
             baseline,
@@ -47,7 +47,7 @@ impl SweepDesign {
             is_y_log,
             y_range,
             labels,
-        } = stated_design(experiment);
+        } = experiment.design.clone();
         let is_varied = |path: &str| experiment.vary.iter().any(|axis| axis.path == path);
         Self {
             is_sampled: matches!(
@@ -58,7 +58,7 @@ impl SweepDesign {
             is_x_log,
             is_y_log,
             y_range,
-            is_scenario_condition: false,
+            is_scenario_condition: varies_conditions_by_scenario(experiment, template),
             conditions,
             baseline,
             places,
@@ -67,30 +67,9 @@ impl SweepDesign {
         }
     }
 
-    /// The same for an experiment that may vary the scenarios of this model.
-    pub fn with_scenarios(mut self, experiment: &Experiment, template: &Template) -> Self {
-        if let Some(axis) = experiment.vary.iter().find(|axis| axis.path == SCENARIO)
-            && let Ok(plain) = template.loaded(&[])
-        {
-            let names = (0..axis.len())
-                .filter_map(|at| split_scenario(&[Set::new(SCENARIO, axis.value(at))]).0);
-            let (names, all) = (Vec::from_iter(names), template.scenarios(&plain));
-            self.is_scenario_condition = all.iter().flatten().any(|own| {
-                names.contains(&own.name) && changes_conditions(&plain.model, &own.model, &own.sets)
-            });
-        }
-        self
-    }
-
-    /// That of a finished sweep.
-    pub fn of(record: &SweepRecord) -> &Self {
-        &record.design
-    }
-
-    /// The same record with this design.
-    pub fn given_to(self, mut record: SweepRecord) -> SweepRecord {
-        record.design = self;
-        record
+    #[cfg(feature = "files")]
+    pub(crate) fn is_default(&self) -> bool {
+        *self == Self::default()
     }
 
     /// Whether a varied path is a condition. By default, a service time or a rate of failures is one if the sweep has another choice.
@@ -111,4 +90,18 @@ impl SweepDesign {
                 None => is_of_work(path) && outline.axes.iter().any(|axis| is_choice(&axis.path)),
             }
     }
+}
+
+fn varies_conditions_by_scenario(experiment: &Experiment, template: &Template) -> bool {
+    let Some(axis) = experiment.vary.iter().find(|axis| axis.path == SCENARIO) else {
+        return false;
+    };
+    let names =
+        (0..axis.len()).filter_map(|at| split_scenario(&[Set::new(SCENARIO, axis.value(at))]).0);
+    let names = Vec::from_iter(names);
+    template.loaded(&[]).is_ok_and(|plain| {
+        template.scenarios(&plain).iter().flatten().any(|own| {
+            names.contains(&own.name) && changes_conditions(&plain.model, &own.model, &own.sets)
+        })
+    })
 }

@@ -26,7 +26,7 @@ pub struct Forecast {
 
 /// Runs parts of a few of the cells, for at most two seconds by the clock of `progress`. `None` without a clock or
 /// cells, or if they are so slow that nothing was measured.
-pub fn forecast_by_clock(
+pub fn forecast(
     plan: &SweepPlan,
     cells: &[&Cell],
     options: &Options,

@@ -27,7 +27,7 @@ pub use cell::{CellResult, Figure, Method};
 pub use cells::{Cells, MemoryCells};
 pub use check::cell_key;
 pub use engine::{SweepResults, run_cell, sweep};
-pub use forecast::{Forecast, forecast_by_clock};
+pub use forecast::{Forecast, forecast};
 pub use manifest::{manifest, manifest_schema};
 pub use outline::{AxisOutline, Cell, Outline, Precision, Program, ReplicationRange, Source};
 pub use plan::{PlanError, SweepPlan};

@@ -3,6 +3,7 @@
 //! This is plain data, which a shard carries from one machine to another, and from which tables take everything
 //! but the figures.
 
+use super::design::SweepDesign;
 use crate::search::hash::{digest, sha256};
 use crate::search::shell::{bare_run_command, shell_line};
 use crate::trials::quantity::ValueType;
@@ -103,12 +104,16 @@ pub struct Outline {
     /// Why cells are missing; absent if none are.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub stopped: Option<String>,
+    /// How the cells are compared, drawn and repeated. It changes no figure, so files have it beside the outline.
+    #[serde(skip)]
+    pub design: SweepDesign,
 }
 
 impl Outline {
     /// Collects what the cells have in common, and computes the hash.
     pub(crate) fn new(
         experiment: &Experiment,
+        design: SweepDesign,
         experiment_file: Source,
         model_file: Source,
         program: &Program,
@@ -139,6 +144,7 @@ impl Outline {
             axes,
             cells,
             stopped: None,
+            design,
         };
         outline.hashed()
     }

@@ -1,6 +1,7 @@
 //! The plan of a sweep: its cells, each with a checked model and the hash of what determines it.
 
 use super::check::Checker;
+use super::design::SweepDesign;
 use super::outline::{Cell, Outline, Program, Source};
 use crate::measure::recorder::Watcher;
 use crate::search::points::points;
@@ -111,8 +112,16 @@ impl SweepPlan {
             });
             lengths.push(length);
         }
+        let design = SweepDesign::new(experiment, &template);
         Ok(Self {
-            outline: Outline::new(experiment, experiment_file, model_file, program, cells),
+            outline: Outline::new(
+                experiment,
+                design,
+                experiment_file,
+                model_file,
+                program,
+                cells,
+            ),
             replications: experiment.replications.clone(),
             lengths,
             template,

@@ -17,7 +17,8 @@ pub struct SweepRecord {
     pub results: Vec<CellResult>,
     /// By cell and figure: the position in the cell's result; `None` if the model of the cell does not have it.
     places: Vec<Vec<Option<usize>>>,
-    pub(super) design: SweepDesign,
+    /// That of the outline.
+    pub design: SweepDesign,
 }
 
 impl SweepRecord {
@@ -43,7 +44,7 @@ impl SweepRecord {
             figures,
             results,
             places,
-            design: SweepDesign::default(),
+            design: outline.design.clone(),
         }
     }
 

@@ -178,7 +178,7 @@ replications: {min: 2, max: 6, until: {metric: users.availability, half_width: 1
     let cells: Vec<&Cell> = plan.outline.cells.iter().collect();
     let reads = AtomicU32::new(0);
     let progress = Progress::new().with_clock(move || reads.fetch_add(1, Relaxed).into());
-    let of = |cells| forecast_by_clock(&plan, cells, &Options::default(), &progress);
+    let of = |cells| forecast(&plan, cells, &Options::default(), &progress);
     let forecast = of(&cells).unwrap();
     assert!(forecast.least_s > 4.0 * 2.0, "{forecast:?}");
     assert!((forecast.most_s / forecast.least_s - 3.0).abs() < 1e-9);

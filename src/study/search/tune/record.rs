@@ -71,10 +71,10 @@ pub struct Tune {
     pub differences: Vec<GoalDifference>,
     /// Why the answer is first, with the labels of the other settings; absent if the search was stopped.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) decision: Option<Rationale<Vec<Option<String>>>>,
+    pub decision: Option<Rationale<Vec<Option<String>>>>,
     /// The scenario of the model that only changes settings, and ranks ahead of the answer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) better_scenario: Option<String>,
+    pub better_scenario: Option<String>,
     /// Other settings that were shown to be as good as the answer.
     pub ties: Vec<Tested>,
     /// Settings that looked better than `best`, but meet the objectives only on average.

@@ -49,9 +49,7 @@ pub(super) struct Dimension {
 impl<'a> Space<'a> {
     /// A path that is a goal is always chosen, and so are all if there is no other choice.
     pub(super) fn of(experiment: &'a Experiment, goals: &[&str]) -> Result<Self, StudyError> {
-        let stated = model::stated_design(experiment)
-            .conditions
-            .unwrap_or_default();
+        let stated = experiment.design.conditions.as_deref().unwrap_or_default();
         let is_given = |axis: &&Axis| {
             (is_condition(&axis.path) || stated.contains(&axis.path))
                 && !goals.contains(&&*axis.path)

@@ -25,7 +25,7 @@ pub(crate) mod tipping;
 pub use crate::search::catalogue::{Kind, Rate, Scope};
 pub(crate) use costs::Costs;
 pub use record::{
-    Budget, Coverage, Dependence, Part, Scenario, Threshold, Tolerated, Turn, Uncertainty, Weakest,
+    Budget, Coverage, Dependence, Part, Scenario, Threshold, Tolerated, Uncertainty, Weakest,
     WeakestOutcome, Weakness,
 };
 pub use tipping::{Tipping, TippingEffect, TippingFix, TippingPoint};

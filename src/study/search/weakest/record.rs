@@ -38,10 +38,10 @@ pub struct Weakest {
     pub model: String,
     /// Absent unless the model misses an SLO as it is written.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) as_written: Option<AsWritten>,
+    pub as_written: Option<AsWritten>,
     /// The services with one instance, and the nodes and zones with all instances of a service, whose crash breaks an SLO.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub(crate) single_points: Vec<String>,
+    pub single_points: Vec<String>,
     /// The smallest faults that cost more work than they must; absent if they were not searched for.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tipping: Option<Tipping>,
@@ -77,7 +77,7 @@ pub struct Weakest {
     /// Whether they are assumed.
     pub manual_recovery_assumed: bool,
     /// The assumed values on which the result depends.
-    pub depends: Vec<Turn>,
+    pub depends: Vec<Dependence>,
     /// The scenarios of all weaknesses, as the section `scenarios` of a model; absent without any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub scenarios: Option<String>,
@@ -100,16 +100,6 @@ pub struct Weakest {
     pub warnings: Vec<String>,
     /// Broken invariants of the simulation.
     pub violations: u64,
-}
-
-/// Why the model misses an SLO as it is written, if it does.
-pub fn missed_as_written(record: &Weakest) -> Option<&AsWritten> {
-    record.as_written.as_ref()
-}
-
-/// The single points of failure.
-pub fn single_points(record: &Weakest) -> &[String] {
-    &record.single_points
 }
 
 impl Weakest {
@@ -328,6 +318,3 @@ pub struct Dependence {
     /// For a rate: the total there.
     pub bad_minutes_per_year: Option<f64>,
 }
-
-/// The name of [`Dependence`] in version 0.1.0.
-pub type Turn = Dependence;

@@ -3,6 +3,7 @@
 
 use crate::StudyError;
 use crate::search::hash::sha256;
+use crate::store::migration::is_own_unsigned;
 use crate::store::output::atomic_swap::exists;
 use crate::store::output::write_files;
 use std::fs;
@@ -28,14 +29,6 @@ impl CommentSyntax {
         }
     }
 
-    /// The beginning of files that older versions wrote without a signature.
-    fn before(self) -> &'static str {
-        match self {
-            Self::Html => "<meta name=\"generator\" content=\"stormglass ",
-            Self::Roff => ".TH stormglass",
-        }
-    }
-
     /// The text with the signature as its last line.
     pub fn sign(self, mut text: Vec<u8>) -> Vec<u8> {
         let (begin, end) = self.ends();
@@ -49,15 +42,11 @@ impl CommentSyntax {
 
     /// Whether a file is unchanged since stormglass wrote it.
     pub(crate) fn is_unchanged(self, text: &[u8]) -> bool {
-        const HEAD: usize = 4096;
         let (begin, _) = self.ends();
         let line = format!("{begin}{LABEL} ").into_bytes();
         match text.windows(line.len()).rposition(|part| part == line) {
             Some(at) => self.sign(text[..at].to_vec()) == text,
-            None => {
-                let head = String::from_utf8_lossy(&text[..text.len().min(HEAD)]).into_owned();
-                head.contains(self.before())
-            }
+            None => is_own_unsigned(text, self),
         }
     }
 }

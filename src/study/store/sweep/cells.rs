@@ -4,6 +4,7 @@
 //! that cannot be read is run again.
 
 use crate::StudyError;
+use crate::measure::json::to_json;
 use crate::search::sweep::design::SweepDesign;
 use crate::search::sweep::{CellResult, Cells, Outline};
 use crate::store::output::{read_json, write_files};
@@ -14,7 +15,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The format of shard files; a change that breaks `merge` increases it.
-pub(crate) const SHARD_FORMAT: u32 = 1;
+const SHARD_FORMAT: u32 = 1;
 
 /// A folder of results.
 #[derive(Clone, Debug)]
@@ -24,18 +25,27 @@ pub struct CellStore {
 
 /// The description of a finished shard.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub struct ShardRecord {
+pub(crate) struct ShardRecord {
     /// The format of this file: 1.
-    pub shard_format: u32,
+    pub(crate) shard_format: u32,
     /// Its number, from 1.
-    pub shard: u32,
+    pub(crate) shard: u32,
     /// The number of shards.
-    pub of: u32,
+    pub(crate) of: u32,
     /// The whole sweep, of which this shard has [`Outline::cells_of`].
-    pub sweep: Outline,
+    pub(crate) sweep: Outline,
+    /// That of the sweep, on its way to or from the file.
+    #[serde(default, skip_serializing_if = "SweepDesign::is_default")]
+    design: SweepDesign,
 }
 
 impl ShardRecord {
+    fn read(path: &Path) -> Option<Self> {
+        let mut record: Self = read_json(path)?;
+        record.sweep.design = std::mem::take(&mut record.design);
+        Some(record)
+    }
+
     /// Whether it has this format and is unchanged.
     pub(crate) fn is_sound(&self) -> bool {
         let there = (1..=self.of).contains(&self.shard);
@@ -84,42 +94,35 @@ impl CellStore {
     /// [`StudyError::Output`] if the file cannot be written.
     #[inline]
     pub fn put_shard(&self, shard: u32, of: u32, sweep: &Outline) -> Result<(), StudyError> {
-        SweepDesign::default().put_shard(self, shard, of, sweep)
+        let record = ShardRecord {
+            shard_format: SHARD_FORMAT,
+            shard,
+            of,
+            sweep: sweep.clone(),
+            design: sweep.design.clone(),
+        };
+        let file = (file_of_shard(shard, of), to_json(&record) + "\n");
+        write_files(&self.folder, &[file]).map(drop)
     }
 
     /// The finished shard in this folder.
     #[inline]
-    pub fn shard(&self, shard: u32, of: u32) -> Option<ShardRecord> {
-        read_json(&self.folder.join(file_of_shard(shard, of)))
+    pub(crate) fn shard(&self, shard: u32, of: u32) -> Option<ShardRecord> {
+        ShardRecord::read(&self.folder.join(file_of_shard(shard, of)))
     }
 
     /// The finished shards in this folder, by the names of their files; `None` for a file that cannot be read.
     #[inline]
-    pub fn shards(&self) -> Vec<(PathBuf, Option<ShardRecord>)> {
+    pub(crate) fn shards(&self) -> Vec<(PathBuf, Option<ShardRecord>)> {
         let entries = fs::read_dir(&self.folder).into_iter().flatten().flatten();
         let is_shard = |path: &PathBuf| {
             let name = path.file_name().and_then(|name| name.to_str());
             name.is_some_and(|name| name.starts_with("shard-") && name.ends_with(".json"))
         };
         let paths = entries.map(|entry| entry.path()).filter(is_shard).sorted();
-        paths.map(|path| (path.clone(), read_json(&path))).collect()
-    }
-
-    /// Removes half-written files that a kill has left for these cells, now that they are complete. Files that
-    /// cannot be removed do no harm.
-    pub fn remove_partial_files<'k>(&self, keys: impl Iterator<Item = &'k str>) {
-        let keys: BTreeSet<&str> = keys.collect();
-        let entries = fs::read_dir(self.folder.join("cells"));
-        for entry in entries.into_iter().flatten().flatten() {
-            let name = entry.file_name();
-            let key = name.to_str().and_then(|name| {
-                let (key, rest) = name.split_once('.')?;
-                rest.ends_with(".part").then_some(key)
-            });
-            if key.is_some_and(|key| keys.contains(key)) {
-                let _ = fs::remove_file(entry.path());
-            }
-        }
+        paths
+            .map(|path| (path.clone(), ShardRecord::read(&path)))
+            .collect()
     }
 }
 
@@ -132,8 +135,21 @@ impl Cells for CellStore {
         self.put(result)
     }
 
+    /// Removes half-written files that a kill has left for these cells, now that they are complete. Files that
+    /// cannot be removed do no harm.
     fn clean_up(&self, keys: &[&str]) {
-        self.remove_partial_files(keys.iter().copied());
+        let keys: BTreeSet<&str> = keys.iter().copied().collect();
+        let entries = fs::read_dir(self.folder.join("cells"));
+        for entry in entries.into_iter().flatten().flatten() {
+            let name = entry.file_name();
+            let key = name.to_str().and_then(|name| {
+                let (key, rest) = name.split_once('.')?;
+                rest.ends_with(".part").then_some(key)
+            });
+            if key.is_some_and(|key| keys.contains(key)) {
+                let _ = fs::remove_file(entry.path());
+            }
+        }
     }
 }
 

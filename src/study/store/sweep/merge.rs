@@ -2,7 +2,6 @@
 
 use super::cells::{CellStore, ShardRecord};
 use crate::search::shell::shell_line;
-use crate::search::sweep::design::SweepDesign;
 use crate::search::sweep::{CellResult, Outline};
 use itertools::Itertools;
 use std::collections::BTreeMap;
@@ -109,7 +108,11 @@ pub fn merge(folders: &[PathBuf]) -> Result<(Outline, Vec<CellResult>), MergeErr
                 "{} {}{}",
                 outline.arguments(),
                 shell_line(["--out", &*store.folder().to_string_lossy()]),
-                SweepDesign::of_first_shard(store).unwrap_or_default().flags
+                if lowest.shard == 1 {
+                    &*outline.design.flags
+                } else {
+                    ""
+                }
             ),
         });
     }

@@ -1,14 +1,13 @@
 //! A sweep on disk: its cells as files, its shards for other machines, and their merge.
 
 pub(super) mod cells;
-pub(super) mod design;
 mod merge;
-mod plan;
+mod source;
 mod tasks;
 #[cfg(test)]
 mod tests;
 
-pub use cells::{CellStore, ShardRecord};
+pub use cells::CellStore;
 pub use merge::{MergeError, merge};
-pub use plan::{forecast, plain_path};
+pub use source::plain_path;
 pub use tasks::{plan_schema, tasks};

@@ -28,7 +28,9 @@ impl Place {
         fs::write(&file, format!("model: m.yaml\n{text}")).unwrap();
         let experiment = model::load_experiment(&file).unwrap_or_else(|e| panic!("{e:?}"));
         let (registry, progress) = (Registry::new(), Progress::new());
-        SweepPlan::new(&experiment, &file, &registry, &program(), &progress).unwrap()
+        let template = model::Template::load(&experiment.model, &registry).map(std::sync::Arc::new);
+        let [own, model] = [&file, &experiment.model].map(|file| Source::of(file));
+        SweepPlan::of(&experiment, template, own, model, &program(), &progress).unwrap()
     }
 }
 

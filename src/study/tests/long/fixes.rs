@@ -5,7 +5,7 @@ use super::systems::Broken;
 use model::Set;
 use rayon::prelude::*;
 use stormglass_study::advice::ModelFile;
-use stormglass_study::cure::{CurePlan, cure};
+use stormglass_study::cure::{CurePlan, diagnose_and_cure};
 use stormglass_study::explain::Cure;
 use stormglass_study::{Progress, record::RunRecord};
 
@@ -16,11 +16,11 @@ const LARGE_SEED: u64 = 3;
 fn first_fix(case: &Case) -> Option<Cure> {
     let ((template, loaded), run) = (case.load(), case.run());
     let file = ModelFile::new("case.yaml", &loaded, &case.sets);
-    let (cures, search) = cure(
+    let (_, (cures, search)) = diagnose_and_cure(
         &template,
         &loaded,
         file,
-        &run,
+        (&run, None),
         &CurePlan::default(),
         &Progress::new(),
     )

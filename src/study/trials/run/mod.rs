@@ -21,7 +21,7 @@ use crate::measure::totals::Totals;
 use crate::measure::wanted::Wanted;
 use crate::measure::within_run::{warnings as too_short, within_run};
 use crate::record::replication::fingerprint;
-use crate::record::{MetricRecord, RunRecord};
+use crate::record::{Clues, MetricRecord, RunRecord};
 use crate::trials::evaluate::{batch_size, evaluate};
 use crate::trials::pilot::warmup;
 use crate::trials::progress::Progress;
@@ -170,7 +170,6 @@ fn record(
         warmup: schedule.warmup_end.since(Instant::ZERO),
     };
     let (series, causes) = (combined.series(), combined.causes());
-    let (instances, further) = (combined.instance_series(), combined.further_series());
     let tails = PooledProfiles::tails(&combined.pooled);
     // With many services the windows are most of the memory, which the figures can use again.
     let mut times = Pooled {
@@ -249,16 +248,11 @@ fn record(
         series,
         topology: topology(simulator.model),
         causes,
+        clues: Clues::default(),
         wall_s: 0.0,
     };
-    record.set_further_series(further);
-    for (service, series) in instances {
-        record.set_instance_series(&service, series);
-    }
-    for (subject, profile) in profiles.named(parts, &tails, &record.slo) {
-        record.set_profile(&subject, profile);
-    }
-    record.set_limits(written_limits(simulator.model, &record));
+    record.clues.profiles = profiles.named(parts, &tails, &record.slo);
+    record.clues.limits = written_limits(simulator.model, &record).into();
     record.warnings.extend(low_throughputs(&record));
     record.warnings.extend(sessions(simulator.model));
     drop_ample_pools(&mut record);

@@ -22,7 +22,7 @@ pub(crate) fn loss(runs: &Variant<'_>) -> f64 {
     let figures = [[Figure::LostWork; 2], [Figure::Availability, Figure::Lost]];
     let (model, slo) = (&runs.model, &runs.model.slo);
     // The only SLO of these queues says how many messages they may lose.
-    let may_lose = slo.losses.messages.iter().map(|(queue, _)| *queue);
+    let may_lose = slo.lost_messages.iter().map(|(queue, _)| *queue);
     let may_lose = may_lose.filter(|queue| delay_slos(model, *queue).is_empty());
     let may_lose = Vec::from_iter(may_lose.map(|queue| &*model.queues[queue].name));
     let each = figures.map(|figures| mean(shares(runs, figures, &may_lose)));
@@ -75,13 +75,12 @@ pub(super) fn greater_shortfall(today: &Row<'_>, changed: &Row<'_>) -> Option<St
 
 /// The lost messages or the wrong orders that a change adds, unless an SLO says how many are allowed.
 pub(crate) fn lasting_harm(today: &Variant<'_>, changed: &Variant<'_>) -> Option<String> {
-    let (model, allowed) = (&changed.model, &changed.model.slo.losses);
+    let (model, allowed) = (&changed.model, &changed.model.slo);
     let mut all = regressions(today, changed, Rules::AS_WRITTEN).into_iter();
     let lasting = all.find(|worse| match worse.kind {
-        Worse::LostMessages => {
-            (allowed.messages.iter()).all(|(queue, _)| model.queues[*queue].name != worse.subject)
-        }
-        kind => kind == Worse::WrongOrders && allowed.orders.is_none(),
+        Worse::LostMessages => (allowed.lost_messages.iter())
+            .all(|(queue, _)| model.queues[*queue].name != worse.subject),
+        kind => kind == Worse::WrongOrders && allowed.wrong_orders.is_none(),
     });
     lasting.map(|worse| worse.to_string())
 }

@@ -146,6 +146,9 @@ pub struct Span {
     /// Events in it that took no time.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub events: Vec<Event>,
+    /// For an attempt: whether the network has dropped its request or its response. One of its events says so, too.
+    #[serde(skip)]
+    pub is_lost_in_network: bool,
 }
 
 /// An event of a span.

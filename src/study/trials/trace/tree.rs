@@ -81,6 +81,7 @@ impl Tree {
             delivery: None,
             link: None,
             events: Vec::new(),
+            is_lost_in_network: false,
         });
         Some(self.spans.len() as Id - 1)
     }

@@ -211,8 +211,7 @@ pub(super) fn time_limit(site: &Site<'_>, own: Target) -> Option<Lever> {
     let counts_losses = queues.any(|(id, _)| {
         site.model
             .slo
-            .losses
-            .messages
+            .lost_messages
             .iter()
             .any(|(queue, _)| *queue == id)
     });

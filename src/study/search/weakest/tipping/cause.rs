@@ -215,7 +215,7 @@ pub(in crate::search::weakest) fn as_written(
         .slo
         .iter()
         .filter(|slo| !slo.met && slo.value.is_some())
-        .min_by_key(|slo| slo.verdict != Some(Verdict::Missed));
+        .min_by_key(|slo| slo.verdict != Verdict::Missed);
     Ok(missed.map(|slo| {
         let incident = diagnose(&record)
             .incidents

@@ -90,7 +90,7 @@ impl<'a> Fixer<'a> {
             let saves = both
                 .map(|(today, changed)| 1.0 - changed.excess_s / today.excess_s)
                 .filter(|share| *share >= MIN_RELIEF);
-            point.detail.relief = saves.map(|saves| TippingRelief {
+            point.relief = saves.map(|saves| TippingRelief {
                 change: change.words(),
                 advice: advice(&change),
                 saves,
@@ -253,8 +253,8 @@ impl<'a> Fixer<'a> {
             let damage = probe.damage(self.suspect.case, true)?;
             Ok(damage.map(|damage| self.suspect.avoidable_in(&damage).round() as u64))
         };
-        point.detail.avoidable = avoidable(self.probe)?;
-        point.detail.avoidable_with_fix = avoidable(&self.fixed(&change.sets()))?;
+        point.avoidable = avoidable(self.probe)?;
+        point.avoidable_with_fix = avoidable(&self.fixed(&change.sets()))?;
         Ok(())
     }
 }

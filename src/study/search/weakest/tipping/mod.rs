@@ -17,8 +17,7 @@ mod unavoidable;
 
 pub(super) use cause::as_written;
 pub use record::{
-    AsWritten, BlamedSetting, Tipping, TippingDetail, TippingEffect, TippingFix, TippingPoint,
-    TippingRelief, detail, unmeasured,
+    AsWritten, BlamedSetting, Tipping, TippingEffect, TippingFix, TippingPoint, TippingRelief,
 };
 
 use super::staged::Staged;
@@ -191,12 +190,12 @@ impl Search<'_> {
                 file: *file,
             }
             .fill(point, &cause.leads, staged.budget(FIXING))?;
-            let advice = point.fix.as_ref().map(|fix| &fix.advice).or(point
-                .detail
-                .relief
+            let advice = point
+                .fix
                 .as_ref()
-                .map(|relief| &relief.advice));
-            point.detail.setting = advice.and_then(|advice| cause.setting_moved_by(advice));
+                .map(|fix| &fix.advice)
+                .or(point.relief.as_ref().map(|relief| &relief.advice));
+            point.setting = advice.and_then(|advice| cause.setting_moved_by(advice));
             point.is_fix_searched = true;
             join_by_fix(&mut tipping.points, position);
         }
@@ -234,20 +233,7 @@ impl Search<'_> {
         );
         let sets = probe.conditions(case, effect.needs_whole_run()).sets();
         tipping.unconfirmed.retain(|name| *name != trigger.name);
-        let detail = TippingDetail {
-            ratio: trigger.ratio(case.size),
-            has_no_size: !trigger.has_size(),
-            excess_s: Some(excess_s),
-            lost: match effect {
-                Effect::LosesMessages => damage.messages,
-                _ => damage.excess.filter(|_| effect == Effect::LosesWork),
-            }
-            .map(|(_, count)| count.round() as u64),
-            location: cause.location(self.loaded),
-            ..TippingDetail::default()
-        };
         tipping.points.push(TippingPoint {
-            detail,
             name: trigger.name.clone(),
             kind: trigger.entry.kind,
             duration_s: trigger.duration(case.size).as_secs_f64(),
@@ -275,6 +261,19 @@ impl Search<'_> {
                 1,
             )
             .command,
+            ratio: trigger.ratio(case.size),
+            has_no_size: !trigger.has_size(),
+            excess_s: Some(excess_s),
+            lost: match effect {
+                Effect::LosesMessages => damage.messages,
+                _ => damage.excess.filter(|_| effect == Effect::LosesWork),
+            }
+            .map(|(_, count)| count.round() as u64),
+            location: cause.location(self.loaded),
+            avoidable: None,
+            avoidable_with_fix: None,
+            setting: None,
+            relief: None,
         });
         Ok(true)
     }

@@ -24,7 +24,7 @@ pub struct Tipping {
     pub unconfirmed: Vec<String>,
     /// The faults of which nothing was measured: the model is not valid with them, or their run explodes.
     #[serde(default)]
-    pub(crate) unmeasured: Vec<String>,
+    pub unmeasured: Vec<String>,
     /// The seconds of the longest fault.
     pub longest_s: f64,
     /// The seconds for which recovery is awaited.
@@ -104,44 +104,34 @@ pub struct TippingPoint {
     pub faults: Vec<Value>,
     /// A run that shows it.
     pub command: String,
-    #[serde(flatten)]
-    pub(crate) detail: TippingDetail,
-}
-
-/// The keys of a tipping point that its released type does not show.
-#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize, JsonSchema)]
-#[serde(default)]
-#[non_exhaustive]
-pub struct TippingDetail {
     /// The share of requests that the fault lets fail.
+    #[serde(default)]
     pub ratio: Option<f64>,
     /// Whether it is an operation that only happens or not, such as a rollout.
+    #[serde(default)]
     pub has_no_size: bool,
     /// The work that is lost beyond what the fault alone must cost, as seconds of a complete outage. It is the mean over the
     /// largest size, a third and a ninth of that; null in results of older versions.
+    #[serde(default)]
     pub excess_s: Option<f64>,
     /// If it loses messages or work: their number at this size, beyond what the fault alone must cost.
+    #[serde(default)]
     pub lost: Option<u64>,
     /// With a fix or a relief: the requests or messages of `workload` that fail or are late at this size, beyond what the fault must cost.
+    #[serde(default)]
     pub avoidable: Option<u64>,
     /// Those that still do with that change, on the same seed.
+    #[serde(default)]
     pub avoidable_with_fix: Option<u64>,
     /// The file and line of the place at which the root cause acts.
+    #[serde(default)]
     pub location: Option<String>,
     /// The setting that has acted, if the fix changes one.
+    #[serde(default)]
     pub setting: Option<BlamedSetting>,
     /// Without such a fix: a change that lessens the damage.
+    #[serde(default)]
     pub relief: Option<TippingRelief>,
-}
-
-/// The further keys of a tipping point.
-pub fn detail(point: &TippingPoint) -> &TippingDetail {
-    &point.detail
-}
-
-/// The triggers of which nothing was measured.
-pub fn unmeasured(tipping: &Tipping) -> &[String] {
-    &tipping.unmeasured
 }
 
 /// A change of settings that ends a cascade.

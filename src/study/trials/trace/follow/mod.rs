@@ -139,10 +139,13 @@ impl<'a> Tracer<'a> {
             SpanFact::MessageLost { task } => {
                 if let Some((tree, task)) = self.task(task) {
                     let what = match task.left {
-                        None => LOST_REQUEST,
-                        Some(_) => LOST_RESPONSE,
+                        None => "the request was lost in the network",
+                        Some(_) => "the response was lost in the network",
                     };
                     tree.note(now, task.attempt, what);
+                    if let Some(attempt) = task.attempt {
+                        tree.get(attempt).is_lost_in_network = true;
+                    }
                 }
             }
             SpanFact::AnswerReceived { task, outcome } => self.answer_received(now, task, outcome),
@@ -316,16 +319,6 @@ impl<'a> Tracer<'a> {
             instance: Some(at.instance + 1),
         }
     }
-}
-
-/// The two events of an attempt whose message the network has dropped. The released type of an event has no key for its kind.
-const LOST_REQUEST: &str = "the request was lost in the network";
-const LOST_RESPONSE: &str = "the response was lost in the network";
-
-/// Whether the network has dropped the request of an attempt, or its response.
-pub fn is_lost_in_network(span: &super::record::Span) -> bool {
-    let mut events = span.events.iter();
-    events.any(|event| matches!(&*event.what, LOST_REQUEST | LOST_RESPONSE))
 }
 
 /// The outcome of work without a caller, or that was lost with its instance.

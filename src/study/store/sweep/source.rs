@@ -1,39 +1,8 @@
-//! The plan of a sweep from the files of its experiment.
+//! The files of an experiment, as a sweep records them.
 
-use crate::search::sweep::{
-    Cell, Forecast, PlanError, Program, Source, SweepPlan, forecast_by_clock,
-};
-use crate::trials::progress::Progress;
-use crate::trials::run::Options;
-use model::{Experiment, Template};
-use policy::custom::Registry;
+use crate::search::sweep::Source;
 use std::fs;
 use std::path::{Component, Path, PathBuf};
-use std::sync::Arc;
-
-impl SweepPlan {
-    /// [`of`](Self::of) an experiment that was read from `file`, and the model file that it names.
-    ///
-    /// # Errors
-    ///
-    /// [`PlanError`] for the first cell with an invalid model, or if the cells cannot be determined.
-    pub fn new(
-        experiment: &Experiment,
-        file: &Path,
-        registry: &Registry,
-        program: &Program,
-        progress: &Progress,
-    ) -> Result<Self, PlanError> {
-        let template = Template::load(&experiment.model, registry).map(Arc::new);
-        // What could not be read as a model may have no end, such as a device.
-        let model = match template {
-            Ok(_) => Source::of(&plain_path(&experiment.model)),
-            Err(_) => Source::new("", &[]),
-        };
-        let file = Source::of(file);
-        Self::of(experiment, template, file, model, program, progress)
-    }
-}
 
 impl Source {
     /// The file at a path.
@@ -42,11 +11,6 @@ impl Source {
         let bytes = fs::read(path).unwrap_or_default();
         Self::new(&path.display().to_string(), &bytes)
     }
-}
-
-/// [`forecast_by_clock`] with the clock of the system.
-pub fn forecast(plan: &SweepPlan, cells: &[&Cell], options: &Options) -> Option<Forecast> {
-    forecast_by_clock(plan, cells, options, &Progress::new())
 }
 
 /// A path without detours: `experiments/../models/m.yaml` becomes `models/m.yaml`, unless a link makes that
