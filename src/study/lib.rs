@@ -1,4 +1,7 @@
-//! Turns models into figures and answers. There are six rooms, and each uses only those before it:
+//! Turns models into figures and answers. This crate is a part of stormglass, and may change with any release; programs
+//! use `stormglass-api`.
+//!
+//! There are six rooms, and each uses only those before it:
 //!
 //! | room | |
 //! | --- | --- |
@@ -22,24 +25,36 @@ mod store;
 mod testing;
 mod trials;
 
+// The exports of each room, in the order of the table.
+pub use record::assumptions::{BOTTLENECK, CAPACITY, WIDE_RANGE};
+pub use record::columns::{Column, Scope, column, components};
+pub use record::error::StudyError;
+pub use record::limits::Origin;
+pub use record::mechanism::Mechanism;
+pub use record::profile::Population;
+pub use record::replication::{ReplicationResult, of_maximum};
+pub use record::settings::utilized_resource;
+pub use record::unit::{Better, Unit};
+
+pub use measure::exhausted::{QUEUEING, SATURATED};
+pub use measure::figures::times::Statistic;
 pub use measure::json::{results_schema, schema_of, to_json, write_json};
+pub use measure::key::{Figure, Kind, MetricKey};
 pub use measure::metrics::{Metric, find_metric, is_of_workload};
+pub use measure::objectives::compliance::{at_stake, holds};
+pub use measure::recovery::falls_short;
+pub use measure::sample::latency_ceiling;
 pub use measure::topology::topology;
 pub use measure::{figures, objectives};
-pub use record::error::StudyError;
-pub use record::replication::ReplicationResult;
-pub use record::unit::{Better, Unit};
-pub use search::shell::{run_command, shell_line};
-pub use search::*;
-#[cfg(feature = "files")]
-pub use store::output::{
-    contents::Contents,
-    out_dir::{OutDir, PlannedOutput, WrittenFiles, check_shard_folder},
-    ownership::ResultKind,
-    signature::{CommentSyntax, write_signed},
-    write_files,
-};
+
+pub use diagnosis::content::diagnosis::*;
+pub use diagnosis::content::fix_table::*;
+pub use diagnosis::figure::Figure as IncidentFigure;
+pub use diagnosis::{diagnose, explain_and_diagnose};
+
 pub use trials::cache::ReplicationCache;
+pub use trials::changed::changed_paths;
+pub use trials::fairness::changes_conditions;
 pub use trials::knob::Knob;
 pub use trials::load::{Load, Share};
 pub use trials::loss::Loss;
@@ -48,6 +63,7 @@ pub use trials::machine::Stopwatch;
 pub use trials::memory_limit::check_memory;
 pub use trials::pace::Pace;
 pub use trials::progress::Progress;
+pub use trials::ranking::{Criterion, Evidence, Lead, Placing, RankInput, Rationale, TradeOff};
 pub use trials::replay::{Replay, replay};
 pub use trials::run::{Options, run};
 pub use trials::split::{split, unsettled};
@@ -55,25 +71,6 @@ pub use trials::time_limit::TimeLimit;
 pub use trials::trace;
 pub use trials::variant::Variant;
 
-pub use diagnosis::content::diagnosis::*;
-pub use diagnosis::content::fix_table::*;
-pub use diagnosis::figure::Figure as IncidentFigure;
-pub use diagnosis::{diagnose, explain_and_diagnose};
-pub use measure::exhausted::{QUEUEING, SATURATED};
-pub use measure::figures::times::Statistic;
-pub use measure::key::{Figure, Kind, MetricKey};
-pub use measure::objectives::compliance::{at_stake, holds};
-pub use measure::recovery::falls_short;
-pub use measure::sample::latency_ceiling;
-pub use model::DOUBT;
-pub use model::{INCOMPLETE, OPEN_QUESTION};
-pub use record::assumptions::{BOTTLENECK, CAPACITY, WIDE_RANGE};
-pub use record::columns::{Column, Scope, column, components};
-pub use record::limits::Origin;
-pub use record::mechanism::Mechanism;
-pub use record::profile::Population;
-pub use record::replication::of_maximum;
-pub use record::settings::utilized_resource;
 pub use search::assumptions::limit::{FirstLimit, Limits, first_limit};
 pub use search::bottleneck::is_short;
 pub use search::capacity::question::CapacityQuestion;
@@ -89,7 +86,9 @@ pub use search::review::{
     growth::growth_rates,
     timeline::*,
 };
-pub use search::shell::{command_line, keep_in_commands, kept_flags, plugin_flag};
+pub use search::shell::{
+    command_line, keep_in_commands, kept_flags, plugin_flag, run_command, shell_line,
+};
 pub use search::sweep::design::SweepDesign;
 pub use search::sweep::differences::{CellDifference, baselines};
 pub use search::sweep::effects::{Effects, MetricEffects, NoEffects};
@@ -97,9 +96,18 @@ pub use search::sweep::engine::check_metrics;
 pub use search::sweep::ranking::SweepRanking;
 pub use search::tune::policies::tune_policies;
 pub use search::weakest::tipping::{AsWritten, BlamedSetting, TippingRelief};
-pub use trials::changed::changed_paths;
-pub use trials::fairness::changes_conditions;
-pub use trials::ranking::{Criterion, Evidence, Lead, Placing, RankInput, Rationale, TradeOff};
+pub use search::*;
+
+#[cfg(feature = "files")]
+pub use store::output::{
+    contents::Contents,
+    out_dir::{OutDir, PlannedOutput, WrittenFiles, check_shard_folder},
+    ownership::ResultKind,
+    signature::{CommentSyntax, write_signed},
+};
+
+// `report` reads the warnings that begin with these, and does not know `model`.
+pub use model::{DOUBT, INCOMPLETE, OPEN_QUESTION};
 
 /// Explains a run from its record: what went wrong, and why. Nothing is simulated.
 pub mod explain {

@@ -52,11 +52,12 @@ impl Question for ChangeRequest {
         let loaded = Error::collect(wanted.iter().map(|one| inputs[one.input].model(&one.sets)))?;
         check_names(&wanted)?;
         let scenarios = inputs[wanted[1].input].template.scenarios(&loaded[1])?;
-        let mut plan = ChangePlan::default();
-        plan.seed = self.seed;
-        plan.max_replications = self.max_replications;
-        plan.tolerance = self.tolerance;
-        plan.as_assumed = self.as_assumed;
+        let plan = ChangePlan {
+            seed: self.seed,
+            max_replications: self.max_replications,
+            tolerance: self.tolerance,
+            as_assumed: self.as_assumed,
+        };
         let mut destination = destination(&inputs, &wanted);
         destination.name += "-under-faults";
         let warnings = inputs.iter().flat_map(Input::warnings).collect();

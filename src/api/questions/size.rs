@@ -56,13 +56,14 @@ impl Question for SizeRequest {
                 input.model(&[&sets[..], &[Set::new(&path, value)]].concat())?;
             }
         }
-        let mut plan = SizePlan::default();
-        plan.vary = values(&self.vary);
-        plan.survive = self.survive;
-        plan.seed = self.seed;
-        plan.max_replications = self.max_replications;
-        plan.whole_run = self.whole_run;
-        plan.as_assumed = self.as_assumed;
+        let plan = SizePlan {
+            vary: values(&self.vary),
+            survive: self.survive,
+            seed: self.seed,
+            max_replications: self.max_replications,
+            whole_run: self.whole_run,
+            as_assumed: self.as_assumed,
+        };
         let destination = Destination::new(format!("{}-size", loaded.model.name), &input.file);
         let project = project.clone();
         let time = self.time.as_deref().copied();

@@ -11,7 +11,6 @@ pub type Settings = BTreeMap<String, Value>;
 
 /// New values for a model.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Advice {
     /// The advised values by their paths, also those that stay as they are; empty if none were found.
     pub settings: Settings,
@@ -50,7 +49,6 @@ impl Advice {
 
 /// The change of a policy in the keys of a library or proxy.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct LibraryBlock {
     /// The name of the policy or queue in the model; empty for the settings of discovery.
     pub policy: String,
@@ -64,7 +62,6 @@ pub struct LibraryBlock {
 
 /// The values of a model, written into the files that it was imported from.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Export {
     /// A unified diff of the files; empty if none changes.
     pub diff: String,
@@ -83,7 +80,6 @@ pub struct Export {
 
 /// A value that is changed in a file, or added to it.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct FileChange {
     /// Its path in the model.
     pub path: String,
@@ -101,7 +97,6 @@ pub struct FileChange {
 
 /// A value that cannot be written.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct ByHand {
     /// `PATH=VALUE` in the model, or the path of a larger part.
     pub value: String,

@@ -51,7 +51,6 @@ pub struct Bottleneck {
 
 /// A change that was tried above the capacity, and met the objectives there on fresh seeds.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Relief {
     /// In one sentence.
     pub change: String,
@@ -85,7 +84,6 @@ impl Bottleneck {
 
 keywords! {
     /// What limits a service although its workers have time left.
-    #[non_exhaustive]
     Limit {
         /// The `rate_limit` of its `admission`; `busy` is the share of it that is asked for.
         RateLimit = "rate_limit",

@@ -6,7 +6,6 @@ use std::path::PathBuf;
 
 /// Why a study has no result.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum StudyError {
     /// It was stopped before anything was measured.
     #[error("stopped before anything was measured")]
@@ -25,7 +24,6 @@ pub enum StudyError {
     },
     /// Several metrics that the model does not have.
     #[error("there are no metrics {}; there are {}", with_hints(names, known), related(names.first().map_or("", String::as_str), known))]
-    #[non_exhaustive]
     NoMetrics {
         /// The requested names.
         names: Vec<String>,

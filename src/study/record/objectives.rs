@@ -38,7 +38,6 @@ impl Verdict {
 
 keywords! {
     /// What users can suffer even if they get timely responses. Each is the share of the same name among the metrics.
-    #[non_exhaustive]
     Harm {
         /// Orders are half done, lost, duplicated or corrupt.
         Wrong = "wrong",

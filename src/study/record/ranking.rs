@@ -35,7 +35,6 @@ pub enum Criterion {
 
 /// What is made small or large.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Goal {
     /// A metric, a path, or `cost`.
     pub name: String,

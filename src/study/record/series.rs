@@ -138,7 +138,6 @@ impl ServiceSeries {
 
 /// The instances of a service over time; one time average per window, means over replications.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct InstanceSeries {
     /// By version: those that are ready.
     pub ready: Vec<Vec<f64>>,
@@ -157,7 +156,6 @@ pub struct SlowSeries {
 
 /// A node over time; one value per window, means over replications.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct NodeSeries {
     /// Time average of busy cores ÷ cores.
     pub utilization: Vec<f64>,

@@ -49,65 +49,39 @@ pub struct ServiceSettings {
     pub features: BTreeSet<Feature>,
 }
 
-/// A feature of a service. Runs record only those that explanations read; older folders have more.
+/// A feature of a service. Runs record only those that explanations read.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Feature {
-    /// `autoscale`.
-    Autoscale,
     /// Workers share `cores`.
     Cores,
-    /// `contention`.
-    Contention,
-    /// It does not serve requests whose callers have given up.
-    DropsAbandoned,
     /// The balancer hashes keys.
     Hashing,
     /// The balancer picks instances for connections.
     Connections,
     /// The balancer has weights.
     Weights,
-    /// The balancer prefers zones.
-    Zones,
-    /// `slow_start` of the balancer.
-    SlowStart,
     /// It consumes `exclusive` partitions.
     Partitions,
     /// `replication`.
     Replication,
     /// `replication` with a `standby`.
     Standby,
-    /// `node_startup` of the autoscaler.
-    Nodes,
-    /// `warm_up`.
-    WarmUp,
     /// `discovery` other than `static`.
     Discovery,
-    /// A `readiness` probe that calls an endpoint.
-    Readiness,
-    /// `outlier_ejection`.
-    Ejection,
     /// The balancer keeps each tenant in its shard.
     Shards,
-    /// `batching`.
-    Batching,
     /// The loss of one instance is enough for its registry to stop evictions.
     SelfPreservation,
-    /// It has pools, and no `hold` within another, so they cannot deadlock.
-    SingleHolds,
     /// `worker_growth`, or a change of its `workers`.
     VaryingWorkers,
     /// Its `refuse` blocks some workloads, or is its only admission and holds them to a `concurrency`.
     Refuses,
-    /// Its requests may wait for the cache lookup of another one.
-    Coalesces,
-    /// It has a pool of one.
-    Locks,
     /// Its workers cannot keep all of its `cores` busy.
     SpareCores,
-    /// It has several instances, and its balancer does not look at their load.
-    BlindBalancer,
+    /// One that an earlier release has stored, and that nothing reads any more.
+    #[serde(other)]
+    Other,
 }
 
 /// A message queue.

@@ -13,7 +13,6 @@ pub use crate::record::advice::{Advice, ByHand, Export, FileChange, LibraryBlock
 
 /// An assumed value with which the answer would be another.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct OtherAnswer<Outcome> {
     /// The assumption.
     pub path: String,

@@ -235,7 +235,8 @@ mod tests {
     use super::*;
     use crate::search::saved::RunManifest;
     use crate::search::sweep::tests::program;
-    use crate::{Options, Progress, run, testing, write_files};
+    use crate::store::output::write_files;
+    use crate::{Options, Progress, run, testing};
     use model::Set;
 
     const MODEL: &str = "

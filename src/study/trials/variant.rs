@@ -92,7 +92,7 @@ impl<'a> Variant<'a> {
     }
 
     /// There will be only one replication, which gets intervals within it.
-    pub fn single(mut self) -> Self {
+    pub(crate) fn single(mut self) -> Self {
         self.is_single = true;
         self
     }
@@ -106,17 +106,17 @@ impl<'a> Variant<'a> {
     }
 
     /// The warm-up of each replication.
-    pub fn warmup(&self) -> Duration {
+    pub(crate) fn warmup(&self) -> Duration {
         self.schedule.warmup_end.since(Instant::ZERO)
     }
 
     /// The measured part of each replication that runs to its end.
-    pub fn measured_seconds(&self) -> f64 {
+    pub(crate) fn measured_seconds(&self) -> f64 {
         self.schedule.measured_seconds()
     }
 
     /// Sets the warm-up, whatever was found before.
-    pub fn set_warmup(&mut self, length: Duration) {
+    pub(crate) fn set_warmup(&mut self, length: Duration) {
         self.schedule.warmup_end = Instant::ZERO + length;
     }
 
@@ -131,7 +131,7 @@ impl<'a> Variant<'a> {
     }
 
     /// Warnings about the warm-up, and about those of these replications that a limit ended early.
-    pub fn warnings(&self, runs: &[ReplicationResult]) -> Vec<String> {
+    pub(crate) fn warnings(&self, runs: &[ReplicationResult]) -> Vec<String> {
         let cut = runs.iter().filter_map(|run| {
             let cut = run.cut.as_ref()?;
             Some(format!("replication {}: {cut}", run.replication))

@@ -10,7 +10,6 @@ use serde::{Deserialize, Serialize};
 
 /// A change of the model that has helped on seeds which the search for it has not seen.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Cure {
     /// In one sentence.
     pub change: String,
@@ -68,7 +67,6 @@ pub struct Cure {
 keywords! {
     /// What it takes to make a change.
     #[derive(Default)]
-    #[non_exhaustive]
     Effort {
         /// Settings are changed.
         #[default]
@@ -82,7 +80,6 @@ keywords! {
 
 /// An objective, without and with a cure.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct CuredFigure {
     /// The objective.
     #[serde(flatten)]
@@ -133,7 +130,6 @@ impl CuredFigure {
 
 /// Hardware that is added.
 #[derive(Clone, Copy, PartialEq, Debug, Default, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Price {
     /// Instances; with an autoscaler, at its maximum.
     pub instances: u32,
@@ -153,7 +149,6 @@ pub struct Price {
 keywords! {
     /// What a search for cures has found.
     #[derive(Default)]
-    #[non_exhaustive]
     CureOutcome {
         /// The objectives hold as it is.
         NotNeeded = "not_needed",
@@ -171,7 +166,6 @@ keywords! {
 
 /// How cures were sought.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct CureSearch {
     /// What was found.
     pub outcome: CureOutcome,
@@ -225,7 +219,6 @@ pub struct CureSearch {
 
 /// The explained run without an event or a setting.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct LeftOut {
     /// Its label.
     pub cause: String,
@@ -248,7 +241,6 @@ pub struct LeftOut {
 
 /// A change that does not help in the short runs of the search.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct NoHelp {
     /// In one sentence.
     pub change: String,
@@ -265,7 +257,6 @@ pub struct NoHelp {
 
 /// An action during an outage, after which the objectives hold again.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Recovery {
     /// In one sentence.
     pub change: String,

@@ -65,7 +65,6 @@ impl Finding {
 /// The kind of a finding.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum FindingKind {
     /// One instance of a service is overloaded, and others are not.
     HotInstance,

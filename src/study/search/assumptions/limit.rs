@@ -48,7 +48,6 @@ const CPU_KEYS: [&str; 3] = ["cores", "nodes", "cpu_share"];
 
 /// A short run of a model without its faults.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct FirstLimit {
     /// The resource that fills first.
     pub bottleneck: Bottleneck,

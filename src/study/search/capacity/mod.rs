@@ -17,17 +17,11 @@ mod relief;
 mod runner;
 
 pub use crate::record::bottleneck::{Bottleneck, Limit, Relief, Resource};
-pub use ranges::ranges;
 pub use record::{Bounded, Capacity, Case, Latencies, LoadRecord, ObjectiveAtLoad, Outcome};
-pub use relief::relieve;
 
 pub(crate) use estimate::estimate;
 
-use crate::StudyError;
 use crate::trials::loss::Loss;
-use crate::trials::progress::Progress;
-use model::Model;
-use question::CapacityQuestion;
 
 /// The confidence of all intervals of a case together.
 const CONFIDENCE: f64 = 0.95;
@@ -49,22 +43,6 @@ pub struct CapacityPlan {
     pub within: f64,
     /// The number of loads on the curve, in addition to those of the search.
     pub points: u32,
-}
-
-/// Searches for the capacity.
-///
-/// The record is the same, byte for byte, for any number of threads. If `progress` requests a stop, it has what
-/// was found so far.
-///
-/// # Errors
-/// [`StudyError::Stopped`] when it was stopped before a load was tested; [`StudyError::NoObjective`] for a
-/// model without `slo` that answers nothing; those of [`Load::of`](crate::Load::of) and [`Loss::from`].
-pub fn capacity(
-    model: &Model,
-    plan: &CapacityPlan,
-    progress: &Progress,
-) -> Result<Capacity, StudyError> {
-    CapacityQuestion::new(model, plan, true, progress)?.search()
 }
 
 #[cfg(test)]

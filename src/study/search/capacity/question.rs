@@ -37,7 +37,8 @@ impl<'a> CapacityQuestion<'a> {
     /// Measures the baseline. If the question `is_steady`, a load profile is held at its peak, and autoscalers at their maximum.
     ///
     /// # Errors
-    /// Those of [`capacity`](super::capacity).
+    /// [`StudyError::NoObjective`] for a model without `slo` that answers nothing; those of [`Load::of`] and
+    /// [`Loss::from`](crate::Loss::from).
     pub fn new(
         model: &'a Model,
         plan: &'a CapacityPlan,
@@ -83,8 +84,10 @@ impl<'a> CapacityQuestion<'a> {
 
     /// Searches for the capacity of each case.
     ///
+    /// The record is the same, byte for byte, for any number of threads. After a stop, it has what was found so far.
+    ///
     /// # Errors
-    /// Those of [`capacity`](super::capacity).
+    /// [`StudyError::Stopped`] when it was stopped before a load was tested; those of [`Loss::from`](crate::Loss::from).
     pub fn search(&self) -> Result<Capacity, StudyError> {
         let (plan, progress) = (self.plan, self.bench.progress);
         let runners = self.cases(self.model.clone())?;

@@ -5,36 +5,23 @@
 
 use super::question::CapacityQuestion;
 use super::runner::FULL_RUNS;
-use super::{Capacity, CapacityPlan, Case, estimate};
+use super::{Capacity, Case, estimate};
 use crate::measure::metrics::Unit;
 use crate::record::assumptions::CAPACITY;
 use crate::search::assumptions::{
     Assumed, Claim, Figure, Measured, Point, Question, Ranges, Reading, WORK,
 };
 use crate::search::rounded;
-use crate::trials::progress::Progress;
 
 /// Two estimates that differ by less than this share may be the same capacity.
 const NOISE: f64 = 0.075;
 /// The search may simulate as many events as so many estimates of the assumed model, if that is more than `2 * WORK`.
 const MIN_MODELS: u64 = 24;
 
-/// What a capacity owes to the assumptions of its model; `None` if it has none.
-pub fn ranges(
-    assumed: &Assumed<'_>,
-    plan: &CapacityPlan,
-    record: &Capacity,
-    progress: &Progress,
-) -> Option<Ranges> {
-    assumed.assumptions().first()?;
-    let model = assumed.at(assumed.assumptions(), &Point::new())?;
-    CapacityQuestion::new(&model, plan, true, progress)
-        .ok()?
-        .ranges(assumed, record)
-}
-
 impl CapacityQuestion<'_> {
-    /// See [`ranges`]. The baseline and any derived SLOs stay those of the assumed values.
+    /// What a capacity owes to the assumptions of its model; `None` if it has none.
+    ///
+    /// The baseline and any derived SLOs stay those of the assumed values.
     pub fn ranges(&self, assumed: &Assumed<'_>, record: &Capacity) -> Option<Ranges> {
         let assumptions = Some(assumed.assumptions()).filter(|all| !all.is_empty())?;
         let estimates = |point: &Point, starts: &[f64]| {

@@ -1,8 +1,8 @@
 //! Tries more of each resource a little above the capacity, that of the bottleneck first.
 
+use super::Capacity;
 use super::case::BEYOND;
 use super::question::CapacityQuestion;
-use super::{Capacity, CapacityPlan};
 use crate::StudyError;
 use crate::measure::wanted::Wanted;
 use crate::record::bottleneck::{Relief, Resource};
@@ -14,7 +14,6 @@ use crate::search::rounded;
 use crate::trials::bench::Bench;
 use crate::trials::conditions::{Conditions, LoadLevel};
 use crate::trials::effort::Effort;
-use crate::trials::progress::Progress;
 use crate::trials::times::Times;
 use clock::Duration;
 use model::{Set, Template};
@@ -26,37 +25,10 @@ const BUDGET: Budget = Budget {
 /// So many changes are tested on fresh seeds.
 const MAX_FINALISTS: usize = 2;
 
-/// Adds the [`Relief`] to the bottleneck of the complete system, which is the template with these sets.
-///
-/// Nothing changes if no single resource is enough. If `progress` requests a stop, the record says so.
-///
-/// # Errors
-/// Only those of any run.
-pub fn relieve(
-    record: &mut Capacity,
-    template: &Template,
-    sets: &[Set],
-    progress: &Progress,
-) -> Result<(), StudyError> {
-    let Some(model) = template.assuming(sets) else {
-        return Ok(());
-    };
-    let plan = CapacityPlan {
-        workload: record.mix.is_empty().then(|| record.workload.clone()),
-        without: Vec::new(),
-        seed: Some(record.seed),
-        replications: 2,
-        most: 2,
-        within: record.within,
-        points: 0,
-    };
-    let question = CapacityQuestion::new(&model, &plan, true, progress);
-    let result = question.and_then(|question| question.relieve(record, template, sets));
-    note_stop(result, record, progress)
-}
-
 impl CapacityQuestion<'_> {
-    /// See [`relieve`].
+    /// Adds the [`Relief`] to the bottleneck of the complete system, which is the template with these sets.
+    ///
+    /// Nothing changes if no single resource is enough. After a stop, the record says so.
     ///
     /// # Errors
     /// Only those of any run.
@@ -70,20 +42,14 @@ impl CapacityQuestion<'_> {
         bench.baseline = self.bench.baseline.clone();
         let result = fill(record, &bench, self);
         record.violations += bench.violations();
-        note_stop(result, record, self.bench.progress)
+        if let Err(StudyError::Stopped) = result {
+            record
+                .stopped
+                .get_or_insert(self.bench.progress.why_stopped());
+            return Ok(());
+        }
+        result
     }
-}
-
-fn note_stop(
-    result: Result<(), StudyError>,
-    record: &mut Capacity,
-    progress: &Progress,
-) -> Result<(), StudyError> {
-    if let Err(StudyError::Stopped) = result {
-        record.stopped.get_or_insert(progress.why_stopped());
-        return Ok(());
-    }
-    result
 }
 
 fn fill(

@@ -1,6 +1,16 @@
+use super::question::CapacityQuestion;
 use super::*;
 use crate::search::losses;
-use crate::testing;
+use crate::{Progress, StudyError, testing};
+use model::Model;
+
+fn capacity(
+    model: &Model,
+    plan: &CapacityPlan,
+    progress: &Progress,
+) -> Result<Capacity, StudyError> {
+    CapacityQuestion::new(model, plan, true, progress)?.search()
+}
 
 /// M/M/1 with service rate 100/s.
 fn mm1(slo: &str, more: &str) -> Model {

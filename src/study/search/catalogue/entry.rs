@@ -12,7 +12,6 @@ use serde_json::{Value, json};
 
 keywords! {
     /// A kind of fault in the catalogue.
-    #[non_exhaustive]
     Kind {
         /// Instances are down, and refuse connections.
         Refusing = "refusing",

@@ -55,7 +55,6 @@ const MANUAL_RECOVERY: f64 = 30.0 * MINUTE;
 
 /// How often a fault happens, and how long it lasts.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Rate {
     /// Where a model states it.
     pub key: String,

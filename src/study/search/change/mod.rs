@@ -70,8 +70,7 @@ impl<'a> Version<'a> {
 }
 
 /// How a change is judged.
-#[derive(Clone, Debug, Default)]
-#[non_exhaustive]
+#[derive(Clone, Debug)]
 pub struct ChangePlan {
     /// The seed of both models; that of the old one if absent.
     pub seed: Option<u64>,

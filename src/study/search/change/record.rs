@@ -24,7 +24,6 @@ keywords! {
 
 /// A model before and after a change, with and without faults.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Change {
     /// The verdict over all cases.
     pub outcome: ChangeOutcome,
@@ -56,7 +55,6 @@ pub struct Change {
 
 /// One load or fault.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct ChangeCase {
     /// Such as `calm` or `shipping refusing`.
     pub name: String,
@@ -72,7 +70,6 @@ pub struct ChangeCase {
 
 /// A figure before and after the change.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct ChangedFigure {
     /// Such as `shoppers.latency.p99`. `WORKLOAD.full_answers` is the availability without degraded answers.
     pub metric: String,
@@ -93,7 +90,6 @@ pub struct ChangedFigure {
 /// The verdict on a case with another assumed value.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "OtherOutcome")]
-#[non_exhaustive]
 pub struct Dependence {
     /// The path of the value.
     pub path: String,

@@ -68,24 +68,6 @@ pub struct ComparePlan {
     pub correction: Correction,
 }
 
-/// Runs all settings and compares each with the first.
-///
-/// The record is the same, byte for byte, for any number of threads. If `progress` requests a stop, it has the
-/// replications that were finished in all settings.
-///
-/// # Errors
-///
-/// [`StudyError::Stopped`] if there is none; [`StudyError::NoMetric`] for a metric that the first model, or all
-/// others, lack; [`StudyError::Width`] for a precision in a unit other than its metric's.
-pub fn compare(
-    settings: &[Setting],
-    plan: &ComparePlan,
-    progress: &Progress,
-) -> Result<Comparison, StudyError> {
-    reserve(settings, plan, progress);
-    Ok(measure(settings, plan, false, progress)?.comparison)
-}
-
 impl ComparePlan {
     /// The first number of replications, and the most that a precision leads to.
     fn counts(&self) -> (u32, u32) {

@@ -50,8 +50,12 @@ pub struct RankedSetting {
 impl Ranking {
     /// Compares settings, and ranks them. It `may_add` replications for an unclear verdict, if the user has named no number.
     ///
+    /// Each setting is compared with the first. The record is the same, byte for byte, for any number of threads. If `progress`
+    /// requests a stop, it has the replications that were finished in all settings.
+    ///
     /// # Errors
-    /// Those of [`super::compare`].
+    /// [`StudyError::Stopped`] if there is none; [`StudyError::NoMetric`] for a metric that the first model, or all
+    /// others, lack; [`StudyError::Width`] for a precision in a unit other than its metric's.
     pub fn with_comparison(
         settings: &[Setting],
         plan: &ComparePlan,

@@ -83,7 +83,7 @@ impl ScenarioTable {
     /// Runs one row or more. It `may_add` replications to a row with an unclear verdict.
     ///
     /// # Errors
-    /// Those of [`super::compare`].
+    /// Those of [`Ranking::with_comparison`](super::ranking::Ranking::with_comparison).
     pub fn of(
         rows: &[PlannedRow],
         plan: &ComparePlan,

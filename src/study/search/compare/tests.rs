@@ -27,6 +27,14 @@ fn plan() -> ComparePlan {
     }
 }
 
+fn compare(
+    settings: &[Setting],
+    plan: &ComparePlan,
+    progress: &Progress,
+) -> Result<Comparison, StudyError> {
+    Ok(ranking::Ranking::with_comparison(settings, plan, false, progress)?.0)
+}
+
 fn of(settings: &[Setting], plan: &ComparePlan) -> Comparison {
     compare(settings, plan, &Progress::new()).unwrap()
 }

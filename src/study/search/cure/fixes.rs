@@ -39,7 +39,6 @@ const EVENTS_TO_DECIDE: u64 = 4_000_000;
 
 /// The settings of a search for cures.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct CurePlan {
     /// Does not try other values than the assumed ones.
     pub as_assumed: bool,

@@ -30,7 +30,6 @@ const MAX_OUTAGES: usize = 8;
 
 /// The capacity while an instance or a zone is down.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct CapacityAfterLoss {
     /// The kind of loss.
     pub case: Case,

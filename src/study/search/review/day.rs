@@ -18,7 +18,6 @@ const MAX_HOURS: f64 = 7.0 * HOURS;
 
 /// A load that varies over the model's run.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Day {
     /// The length of each of `hours` in seconds: 3600 for a run of one to seven days, or else a 24th of the run.
     pub hour_s: f64,
@@ -32,7 +31,6 @@ pub struct Day {
 
 /// An hour at its highest load.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Hour {
     /// When it begins.
     pub from_s: f64,

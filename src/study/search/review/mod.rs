@@ -83,7 +83,6 @@ const CLOSE: f64 = 0.1;
 
 /// The settings of a review.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct ReviewPlan {
     /// Multiplies the length of the runs; 1 without one.
     pub effort: Option<f64>,

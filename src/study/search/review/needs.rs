@@ -16,7 +16,6 @@ const UNLIMITED_CORES: f64 = 1e6;
 
 /// What a service, or the nodes of a zone, need.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Need {
     /// The service or the zone.
     pub name: String,
@@ -32,7 +31,6 @@ pub struct Need {
 
 /// Some instances or nodes.
 #[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Footprint {
     /// Their number; with an autoscaler, its maximum.
     pub count: u32,

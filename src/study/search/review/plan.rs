@@ -21,7 +21,6 @@ const MAX_EXPECTED: f64 = 2.0;
 
 /// What has to be bought now and until the horizon. Its costs are those of the instances that run at the peak, before any `savings`.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 #[schemars(rename = "CapacityPlan")]
 pub struct Plan {
     /// The loss for which the sizes were chosen; null if they are for everything up.
@@ -40,7 +39,6 @@ pub struct Plan {
 
 /// What a load needs.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Milestone {
     /// The requests per second.
     pub load: f64,
@@ -63,7 +61,6 @@ pub struct Milestone {
 
 /// Instances or nodes that are not needed.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Saving {
     /// The service or the zone.
     pub name: String,

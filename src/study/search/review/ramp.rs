@@ -25,7 +25,6 @@ const MAX_EVENTS: f64 = 40e6;
 
 /// A rise of the load, and how the autoscalers follow it.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Ramp {
     /// When it begins.
     pub from_s: f64,

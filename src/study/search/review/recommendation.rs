@@ -9,7 +9,6 @@ use serde::{Deserialize, Serialize};
 
 /// A change whose gain was confirmed.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Recommendation {
     /// What it is for.
     pub against: Concern,
@@ -53,7 +52,6 @@ pub struct Recommendation {
 
 /// A change that was tried, and is not recommended.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct NotRecommended {
     /// What it was for.
     pub against: Concern,
@@ -85,7 +83,6 @@ keywords! {
 
 /// The model with the patch and the recommendations that are not optional.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Together {
     /// These changes, and how to apply them.
     #[serde(default)]
@@ -115,7 +112,6 @@ pub struct Together {
 
 /// The recommendations that were measured to meet the error budget.
 #[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct WithinBudget {
     /// How many they are.
     pub changes: usize,

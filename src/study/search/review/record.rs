@@ -103,7 +103,6 @@ impl Trouble {
 
 /// A capacity review of a model.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Review {
     /// The verdict.
     pub outcome: ReviewOutcome,
@@ -236,7 +235,6 @@ impl Review {
 
 /// The nodes of a zone at the peak, with everything up.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct NodesAtPeak {
     /// The zone.
     pub zone: String,
@@ -256,7 +254,6 @@ pub struct NodesAtPeak {
 
 /// A workload at the peak.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct WorkloadAtPeak {
     /// Its name.
     pub name: String,
@@ -272,7 +269,6 @@ pub struct WorkloadAtPeak {
 
 /// Figures of traces beside those of the model.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Measurements {
     /// The figures that can be judged.
     pub figures: Vec<MeasuredFigure>,
@@ -302,7 +298,6 @@ impl Measurements {
 
 /// A figure of traces.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct MeasuredFigure {
     /// Its name.
     pub what: String,
@@ -318,7 +313,6 @@ pub struct MeasuredFigure {
 
 /// The objectives at one load.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct LoadRow {
     /// Which load it is.
     pub level: Level,
@@ -342,7 +336,6 @@ impl LoadRow {
 
 /// The objectives in one case.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Cell {
     /// The case.
     pub case: Case,
@@ -355,7 +348,6 @@ pub struct Cell {
 
 /// Why requests fail or are slow while the services are deployed.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct DeploymentCause {
     /// Where it happens.
     pub service: String,
@@ -365,7 +357,6 @@ pub struct DeploymentCause {
 
 /// A run of the model as it is written.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct OwnFaults {
     /// The objectives that it misses, as metrics.
     pub missed: Vec<String>,
@@ -375,7 +366,6 @@ pub struct OwnFaults {
 
 /// How far the load can grow.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Headroom {
     /// The highest load that meets the objectives, with autoscalers at their maximum.
     pub capacity: Capacity,
@@ -418,7 +408,6 @@ impl Headroom {
 
 /// A resource, and when it is full.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Fill {
     /// The resource; `busy` is the share that the peak needs.
     #[serde(flatten)]
@@ -436,7 +425,6 @@ pub struct Fill {
 
 /// A service that others need.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Dependency {
     /// Its name.
     pub service: String,
@@ -447,7 +435,6 @@ pub struct Dependency {
 /// What a workload loses while all instances of a dependency have a trouble.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "EffectOfDependency")]
-#[non_exhaustive]
 pub struct Effect {
     /// The trouble.
     pub trouble: Trouble,
@@ -463,7 +450,6 @@ pub struct Effect {
 
 /// Twice the load for a while.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Overload {
     /// The load before and after.
     pub load: f64,
@@ -512,7 +498,6 @@ impl Overload {
 
 /// The retries of a call.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Retries {
     /// `caller->service.endpoint`.
     pub call: String,
@@ -524,7 +509,6 @@ pub struct Retries {
 
 /// A command line.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Command {
     /// What it is for.
     pub purpose: String,

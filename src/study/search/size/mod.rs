@@ -51,8 +51,7 @@ const USUAL_RUNS: u64 = 15;
 const FEW_LOSSES: f64 = 0.02;
 
 /// The settings of a search for the fewest instances.
-#[derive(Clone, Debug, Default)]
-#[non_exhaustive]
+#[derive(Clone, Debug)]
 pub struct SizePlan {
     /// The numbers to size instead of the instances of all services.
     pub vary: Vec<Varied>,

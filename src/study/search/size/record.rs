@@ -23,7 +23,6 @@ keywords! {
 
 /// The fewest instances, or the smallest other numbers, with which a model meets its objectives.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Size {
     /// Whether there are such numbers.
     pub outcome: SizeOutcome,
@@ -84,7 +83,6 @@ pub struct Size {
 
 /// The CPU of each instance of a service, in cores.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Container {
     /// The service.
     pub service: String,
@@ -100,7 +98,6 @@ pub struct Container {
 
 /// A number of cores; null where the model has none.
 #[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Cores {
     /// As the model is.
     pub today: Option<f64>,
@@ -110,7 +107,6 @@ pub struct Cores {
 
 /// A sum over the sized services or zones.
 #[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Totals {
     /// As the model is.
     pub today: f64,
@@ -120,7 +116,6 @@ pub struct Totals {
 
 /// A number that was sized.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct SizedValue {
     /// Where it stands in the model.
     pub path: String,
@@ -136,7 +131,6 @@ pub struct SizedValue {
 
 /// Why the next lower value is not enough.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Fewer {
     /// That value.
     pub value: String,
@@ -147,7 +141,6 @@ pub struct Fewer {
 
 /// What a model does with some numbers, in the case that misses the objectives or comes closest to that.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Trial {
     /// Whether the objectives hold in all cases; by their means where the verdict is unclear.
     pub holds: bool,
@@ -193,7 +186,6 @@ impl Trial {
 
 /// Changes that were tried because no number is enough.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Remedy {
     /// The changes in words.
     pub changes: Vec<String>,

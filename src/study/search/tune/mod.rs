@@ -44,7 +44,6 @@ const USUAL_FINALISTS: u32 = 20;
 
 /// What a search for the best setting is asked.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct TunePlan {
     /// One or two: a metric, a varied path or `cost`, and whether it is maximized.
     pub goals: Vec<(String, bool)>,

@@ -48,7 +48,6 @@ keywords! {
 
 /// The best setting of an experiment's space that meets the objectives.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Tune {
     /// What to do.
     pub outcome: TuneOutcome,
@@ -106,7 +105,6 @@ pub struct Tune {
 
 /// A path whose value is chosen.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct TunedPath {
     /// Where it stands in the model.
     pub path: String,
@@ -116,7 +114,6 @@ pub struct TunedPath {
 
 /// A setting, and what the model does with it.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Tested {
     /// Its values; today's lack those that the model leaves out.
     pub settings: Settings,
@@ -140,7 +137,6 @@ pub struct Tested {
 
 /// The paired difference of two settings in a goal.
 #[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct GoalDifference {
     /// With its 99 % interval.
     #[serde(flatten)]

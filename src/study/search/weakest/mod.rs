@@ -58,7 +58,6 @@ const PARTS: [&str; 5] = [
 
 /// The settings of a search for the weakest points.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct WeakestPlan {
     /// Only these kinds of faults; all if it is empty.
     pub kinds: Vec<Kind>,

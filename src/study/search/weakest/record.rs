@@ -13,7 +13,6 @@ use std::collections::BTreeMap;
 keywords! {
     /// Whether faults were found that hurt.
     #[derive(Default)]
-    #[non_exhaustive]
     WeakestOutcome {
         /// At least one set does.
         Found = "found",
@@ -30,7 +29,6 @@ keywords! {
 /// The smallest sets of faults that hurt. A bad minute is a minute in which all requests fail or are too slow, or two
 /// in which half of them do.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Weakest {
     /// Whether there are any.
     pub outcome: WeakestOutcome,
@@ -148,7 +146,6 @@ impl Weakest {
 /// The bad minutes a year of a workload or a queue.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "BadMinutes")]
-#[non_exhaustive]
 pub struct Budget {
     /// Its name, or `queues.NAME`.
     pub workload: String,
@@ -165,7 +162,6 @@ pub struct Budget {
 
 /// Faults that break an objective together, or leave a failure that outlives them. No smaller set of them does.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Weakness {
     /// The names of its parts, joined by ` + `.
     pub name: String,
@@ -226,7 +222,6 @@ pub struct Weakness {
 
 /// An entry of the catalogue.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Part {
     /// Such as `payment-1 slow x2`.
     pub name: String,
@@ -240,7 +235,6 @@ pub struct Part {
 
 /// A run that shows a weakness.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Scenario {
     /// Its name under `scenarios`.
     pub name: String,
@@ -252,7 +246,6 @@ pub struct Scenario {
 
 /// Three reasons why the total may be off, in bad minutes a year.
 #[derive(Clone, Copy, PartialEq, Debug, Default, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Uncertainty {
     /// The total if all 95 % intervals are at their low ends, and at their high ends.
     pub noise: [f64; 2],
@@ -264,7 +257,6 @@ pub struct Uncertainty {
 
 /// A single fault that is no weakness, and still costs requests.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Tolerated {
     /// Its name.
     pub name: String,
@@ -274,7 +266,6 @@ pub struct Tolerated {
 
 /// The factor from which a fault hurts alone.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Threshold {
     /// The fault, without its size.
     pub name: String,
@@ -286,7 +277,6 @@ pub struct Threshold {
 
 /// What was tried of the sets of some size.
 #[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Coverage {
     /// The number of faults in each set.
     pub faults: u32,
@@ -299,7 +289,6 @@ pub struct Coverage {
 /// An assumed value with which the result would be another.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[schemars(rename = "Turn")]
-#[non_exhaustive]
 pub struct Dependence {
     /// The assumption.
     pub path: String,

@@ -23,7 +23,7 @@ use std::path::{Component, Path, PathBuf};
 /// # Errors
 ///
 /// [`StudyError::Output`] names the path that could not be written, and says what to do.
-pub fn write_files<N, B>(dir: &Path, files: &[(N, B)]) -> Result<Vec<PathBuf>, StudyError>
+pub(crate) fn write_files<N, B>(dir: &Path, files: &[(N, B)]) -> Result<Vec<PathBuf>, StudyError>
 where
     N: AsRef<str>,
     B: AsRef<[u8]>,

@@ -17,7 +17,6 @@ const WRITE_TIME: Duration = Duration::from_secs(10);
 
 /// The kind of a result.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum ResultKind {
     /// From `stormglass run`.
     Run,

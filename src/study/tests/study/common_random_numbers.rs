@@ -3,7 +3,8 @@
 
 use std::path::Path;
 use stormglass_study::Progress;
-use stormglass_study::compare::{ComparePlan, Correction, Setting, compare};
+use stormglass_study::Ranking;
+use stormglass_study::compare::{ComparePlan, Correction, Setting};
 
 fn setting(name: &str, sets: &[&str]) -> Setting {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
@@ -34,7 +35,7 @@ fn pairs_cut_the_variance_of_the_difference_at_least_five_times() {
         metrics: names.map(|name| format!("shoppers.{name}")).to_vec(),
         correction: Correction::Holm,
     };
-    let record = compare(&settings, &plan, &Progress::new()).unwrap();
+    let (record, _) = Ranking::with_comparison(&settings, &plan, false, &Progress::new()).unwrap();
     let ratios = record.differences.iter().filter_map(|d| d.variance_ratio);
     let ratios: Vec<f64> = ratios.collect();
     // A figure that is the same in every pair, as the median can be, has no variance to compare.

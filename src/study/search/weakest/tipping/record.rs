@@ -10,7 +10,6 @@ use serde_json::Value;
 
 /// The smallest faults and operations that cost more work than they must.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Tipping {
     /// Of those that are not `like` another, the largest `excess_s` comes first. Fresh seeds have confirmed each.
     pub points: Vec<TippingPoint>,
@@ -33,7 +32,6 @@ pub struct Tipping {
 
 keywords! {
     /// How the damage of a fault goes beyond it.
-    #[non_exhaustive]
     TippingEffect {
         /// There is no recovery within `awaited_s`.
         NoRecovery = "no_recovery",
@@ -70,7 +68,6 @@ impl TippingEffect {
 
 /// A fault at the smallest size from which it cascades.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct TippingPoint {
     /// The fault without its size, such as `db pauses`.
     pub name: String,
@@ -136,7 +133,6 @@ pub struct TippingPoint {
 
 /// A change of settings that ends a cascade.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct TippingFix {
     /// In words.
     pub change: String,
@@ -153,7 +149,6 @@ pub struct TippingFix {
 
 /// A change of settings that passes the test of every fix, but does not end the effect of a fault.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct TippingRelief {
     /// In words.
     pub change: String,
@@ -168,7 +163,6 @@ pub struct TippingRelief {
 
 /// A setting with its value in the model.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct BlamedSetting {
     /// As `--set` takes it.
     pub path: String,
@@ -182,7 +176,6 @@ pub struct BlamedSetting {
 
 /// Why a model misses an SLO as it is written.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-#[non_exhaustive]
 pub struct AsWritten {
     /// That SLO.
     pub objective: ObjectiveRecord,
