@@ -108,11 +108,7 @@ pub fn merge(folders: &[PathBuf]) -> Result<(Outline, Vec<CellResult>), MergeErr
                 "{} {}{}",
                 outline.arguments(),
                 shell_line(["--out", &*store.folder().to_string_lossy()]),
-                if lowest.shard == 1 {
-                    &*outline.design.flags
-                } else {
-                    ""
-                }
+                outline.design.flags
             ),
         });
     }

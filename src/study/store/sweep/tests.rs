@@ -89,6 +89,17 @@ replications: {min: 2, max: 9, until: {metric: users.latency.mean, half_width: 1
 }
 
 #[test]
+fn the_command_for_a_missing_first_shard_has_the_flags_of_the_others() {
+    let place = Place::new();
+    let mut plan = place.plan("vary: {services.server.workers: [1, 2]}\nreplications: 2");
+    plan.outline.design.flags = " --flag".to_owned();
+    let folder = place.folder("second");
+    part(&plan, &folder, (2, 2));
+    let error = merge(&[folder]).unwrap_err().to_string();
+    assert!(error.contains(" --flag --shard 1/2"), "{error}");
+}
+
+#[test]
 fn shards_that_do_not_fit_are_refused() {
     const EXPERIMENT: &str = "vary: {services.server.workers: [1, 2, 3]}\nreplications: 2";
     let place = Place::new();
