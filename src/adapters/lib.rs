@@ -1,4 +1,4 @@
-//! Policies of other crates as layers of a pipeline.
+//! Policies of other crates as layers of a pipeline. This crate is not for users, and may change with any version.
 //!
 //! The crates' own code decides. An adapter gives it the time and the random numbers of the pipeline, translates the
 //! common settings, and refuses those that the crate does not have. It corrects nothing: where a crate departs from the

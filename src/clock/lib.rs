@@ -1,4 +1,5 @@
-//! Time as nanoseconds since an origin, such as the start of a simulation.
+//! Time as nanoseconds since an origin, such as the start of a simulation. Users can rely on [`Instant`] and
+//! [`Duration`], which `policy` and `live` take; all else may change with any version.
 //!
 //! Everything in stormglass takes the time as an argument, so that the same code runs in a live service and in
 //! a simulation. This crate has the types only: it reads no clock.

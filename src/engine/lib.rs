@@ -1,4 +1,5 @@
 //! The core of a discrete-event simulation: the event loop and random numbers.
+//! This crate is not for users, and may change with any version.
 //!
 //! [`Engine`] keeps scheduled events and hands them out in the order of time; events of equal time
 //! run in the order in which they were scheduled. [`random`] gives streams that depend on nothing
@@ -31,4 +32,4 @@ pub use exp::exp;
 pub use random::{Bits, Keyed, Stream, stream_key};
 pub use sampler::{Mixture, Sampler, quickly_rounded};
 pub use timers::TimerClass;
-pub use ziggurat::exp1 as standard_exponential;
+pub use ziggurat::standard_exponential;

@@ -7,7 +7,7 @@ use clock::{Duration, SECOND};
 
 use crate::exp::exp;
 use crate::random::{Bits, Keyed};
-use crate::ziggurat::{exp1, normal, quick_exp1, quick_normal};
+use crate::ziggurat::{normal, quick_exp1, quick_normal, standard_exponential};
 
 /// No draw is longer: ten years of 365 days, in nanoseconds.
 const MAX_NANOS: u64 = 10 * 365 * 86_400 * SECOND;
@@ -113,7 +113,7 @@ impl Sampler {
     pub fn sample(&self, bits: &mut impl Bits) -> Duration {
         match self {
             Self::Constant(ns) => Duration::from_nanos(*ns.min(&MAX_NANOS)),
-            Self::Exponential { mean } => rounded(exp1(bits) * mean),
+            Self::Exponential { mean } => rounded(standard_exponential(bits) * mean),
             Self::Lognormal { mu, sigma } => rounded(exp(mu + sigma * normal(bits))),
             _ => rounded(self.other(bits)),
         }
@@ -169,21 +169,23 @@ impl Sampler {
     fn other<B: Bits>(&self, bits: &mut B) -> f64 {
         match *self {
             Self::Constant(ns) => ns as f64,
-            Self::Exponential { mean } => exp1(bits) * mean,
+            Self::Exponential { mean } => standard_exponential(bits) * mean,
             Self::Uniform { low, width } => low + width * bits.unit(),
             Self::Normal { mean, sd } => truncated_normal(mean, sd, bits),
             Self::Lognormal { mu, sigma } => exp(mu + sigma * normal(bits)),
             Self::Gamma { shape, scale } => scale * gamma(shape, bits),
             Self::Erlang { k, scale } if k <= ERLANG_SUM => {
-                scale * (0..k).map(|_| exp1(bits)).sum::<f64>()
+                scale * (0..k).map(|_| standard_exponential(bits)).sum::<f64>()
             }
             Self::Erlang { k, scale } => scale * gamma(f64::from(k), bits),
-            Self::Weibull { scale, inv_shape } => scale * power(exp1(bits), inv_shape),
+            Self::Weibull { scale, inv_shape } => {
+                scale * power(standard_exponential(bits), inv_shape)
+            }
             Self::Pareto {
                 minimum,
                 inv_shape,
                 maximum: None,
-            } => minimum * exp(inv_shape * exp1(bits)),
+            } => minimum * exp(inv_shape * standard_exponential(bits)),
             Self::Pareto {
                 minimum,
                 inv_shape,
@@ -191,7 +193,7 @@ impl Sampler {
             } => bounded_pareto(minimum, inv_shape, maximum, bits),
             Self::Hyperexponential { p, mean1, mean2 } => {
                 let mean = if bits.unit() < p { mean1 } else { mean2 };
-                mean * exp1(bits)
+                mean * standard_exponential(bits)
             }
             Self::Mixture(ref mixture) => mixture.choose(bits).other(bits),
             Self::Empirical(ref values) => empirical(values, bits),
@@ -278,7 +280,7 @@ fn truncated_normal(mean: f64, sd: f64, bits: &mut impl Bits) -> f64 {
 /// conditional distribution function instead. Both have the same distribution.
 fn bounded_pareto(minimum: f64, inv_shape: f64, maximum: f64, bits: &mut impl Bits) -> f64 {
     for _ in 0..PARETO_REDRAWS {
-        let x = minimum * exp(inv_shape * exp1(bits));
+        let x = minimum * exp(inv_shape * standard_exponential(bits));
         if x <= maximum {
             return x;
         }
@@ -292,7 +294,7 @@ fn bounded_pareto(minimum: f64, inv_shape: f64, maximum: f64, bits: &mut impl Bi
 fn gamma(shape: f64, bits: &mut impl Bits) -> f64 {
     // Below 1 by boosting: a variate of shape + 1, times U^(1/shape) = e^(-E/shape).
     let (shape, boost) = if shape < 1.0 {
-        (shape + 1.0, exp(-exp1(bits) / shape))
+        (shape + 1.0, exp(-standard_exponential(bits) / shape))
     } else {
         (shape, 1.0)
     };

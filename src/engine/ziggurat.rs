@@ -48,7 +48,7 @@ impl Layers {
 
 /// An exponential variate of mean 1.
 #[inline(always)]
-pub fn exp1(bits: &mut impl Bits) -> f64 {
+pub fn standard_exponential(bits: &mut impl Bits) -> f64 {
     let draw = bits.next_u64();
     quick_exp1(draw).unwrap_or_else(|| exp1_rare(bits, draw))
 }

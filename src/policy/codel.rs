@@ -49,17 +49,6 @@ impl Codel {
         self.overloaded && wait > self.config.target.saturating_mul(2)
     }
 
-    /// How near the queue is to dropping: the shortest wait of the current interval as a share of twice the
-    /// target, 0..=1. A rough estimate (folly's `getLoad`).
-    pub fn load(&self) -> f64 {
-        let most = self
-            .config
-            .target
-            .saturating_mul(2)
-            .max(Duration::from_nanos(1));
-        (self.least.as_nanos() as f64 / most.as_nanos() as f64).min(1.0)
-    }
-
     /// Resets the measurements.
     pub fn forget(&mut self) {
         *self = Self::new(self.config);

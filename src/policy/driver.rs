@@ -77,7 +77,6 @@ pub type Token = u32;
 
 /// What has happened to a call: see [`crate::Pipeline::handle`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum CallEvent {
     /// As [`crate::Pipeline::start`].
     Start,

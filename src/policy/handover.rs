@@ -7,10 +7,48 @@ use crate::pipeline::Pipeline;
 use clock::Instant;
 
 impl Pipeline {
-    fn close_breakers(&mut self, now: Instant) {
+    /// Exchanges a layer with another pipeline, by its positions in their configurations. It must be the same in both, and
+    /// a hedge must also have the same position. A call may then leave a layer through one pipeline that it has entered
+    /// through the other.
+    pub fn swap_layer(&mut self, here: usize, other: &mut Self, there: usize) {
+        match (self.index_of(here), other.index_of(there)) {
+            (Some(a), Some(b)) => core::mem::swap(&mut self.layers[a], &mut other.layers[b]),
+            _ => core::mem::swap(&mut self.hedge, &mut other.hedge),
+        }
+    }
+
+    /// New calls use the `successor`, which has got the layers that the two have in common by
+    /// [`swap_layer`](Self::swap_layer). A retry budget also outlives a change of the attempts or of the backoff. The
+    /// breakers that are left here are closed.
+    pub fn retire(
+        &mut self,
+        now: Instant,
+        config: &PolicyConfig,
+        successor: &mut Self,
+        new_config: &PolicyConfig,
+    ) {
+        for (from, to) in
+            changed_retries(config, new_config).zip(changed_retries(new_config, config))
+        {
+            if let (Some(from), Some(to)) = (self.index_of(from), successor.index_of(to))
+                && let (Layer::Retry(old), Layer::Retry(new)) =
+                    (&self.layers[from], &mut successor.layers[to])
+            {
+                new.take_over(old);
+            }
+        }
         for layer in &mut self.layers {
             if let Layer::CircuitBreaker(breakers) = layer {
                 breakers.close(now);
+            }
+        }
+    }
+
+    /// Closes the breakers that it has for one instance, which another has replaced.
+    pub fn close_breakers_of(&mut self, now: Instant, instance: u32) {
+        for layer in &mut self.layers {
+            if let Layer::CircuitBreaker(breakers) = layer {
+                breakers.close_one(now, instance);
             }
         }
     }
@@ -25,48 +63,10 @@ impl Pipeline {
     }
 }
 
-/// Exchanges a layer between two pipelines, by its position in their configurations. It must be the same in both, and a hedge must
-/// also have the same position. A call may then leave a layer through one pipeline that it has entered through the other.
-pub fn swap_layer([(one, a), (other, b)]: [(&mut Pipeline, usize); 2]) {
-    match (one.index_of(a), other.index_of(b)) {
-        (Some(a), Some(b)) => core::mem::swap(&mut one.layers[a], &mut other.layers[b]),
-        _ => core::mem::swap(&mut one.hedge, &mut other.hedge),
-    }
-}
-
-/// New calls use another pipeline, which has got the layers that the two have in common by [`swap_layer`]. A retry budget
-/// also outlives a change of the attempts or of the backoff. The breakers that are left in `old` are closed.
-pub fn retire(
-    now: Instant,
-    old: (&mut Pipeline, &PolicyConfig),
-    new: (&mut Pipeline, &PolicyConfig),
-) {
-    let changed_retries = |own: &PolicyConfig, other: &PolicyConfig| {
-        let layers = own.layers.iter().enumerate();
-        let retries = layers.filter(|(_, it)| matches!(it, LayerConfig::Retry(_)));
-        Vec::from_iter(
-            retries
-                .filter(|(_, it)| !other.layers.contains(it))
-                .map(|(at, _)| at),
-        )
-    };
-    let from = changed_retries(old.1, new.1).into_iter();
-    for (from, to) in from.zip(changed_retries(new.1, old.1)) {
-        if let (Some(from), Some(to)) = (old.0.index_of(from), new.0.index_of(to))
-            && let (Layer::Retry(old), Layer::Retry(new)) =
-                (&old.0.layers[from], &mut new.0.layers[to])
-        {
-            new.take_over(old);
-        }
-    }
-    old.0.close_breakers(now);
-}
-
-/// Closes the breakers that a pipeline has for one instance, which another has replaced.
-pub fn close_breakers_of(pipeline: &mut Pipeline, now: Instant, instance: u32) {
-    for layer in &mut pipeline.layers {
-        if let Layer::CircuitBreaker(breakers) = layer {
-            breakers.close_one(now, instance);
-        }
-    }
+/// The positions of the retries that the other policy does not have.
+fn changed_retries(own: &PolicyConfig, other: &PolicyConfig) -> impl Iterator<Item = usize> {
+    let layers = own.layers.iter().enumerate();
+    layers
+        .filter(|(_, it)| matches!(it, LayerConfig::Retry(_)) && !other.layers.contains(it))
+        .map(|(at, _)| at)
 }

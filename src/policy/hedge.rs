@@ -334,7 +334,7 @@ impl Hedge {
     ) -> Verdict {
         self.disarm(frame, out);
         if let Some(budget) = &mut self.budget {
-            budget.call_ended_at(now, outcome, drawn(frame));
+            budget.call_ended(now, outcome, drawn(frame));
         }
         frame.state |= ENDED;
         Verdict::Answer(outcome, refused)

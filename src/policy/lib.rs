@@ -1,6 +1,7 @@
-//! Resilience policies without I/O: the ones that a live service runs, driven by any clock.
+//! Resilience policies without I/O: the ones that a live service runs, driven by any clock. Users can rely on
+//! [`Outcome`], [`Attempt`] and the module [`custom`]; all else may change with any version.
 //!
-//! Each policy stands alone ([`CircuitBreaker`], [`TokenBucket`], [`Bulkhead`], [`RetryBudget`]),
+//! Each policy stands alone ([`CircuitBreaker`], [`RateLimiter`], [`Bulkhead`], [`RetryBudget`]),
 //! and [`Pipeline`] stacks them around a call. Time, chance and outcomes are arguments: nothing
 //! here reads a clock, sleeps, spawns or draws from a generator of its own.
 //!
@@ -63,18 +64,11 @@ mod scoped;
 mod shortcut;
 mod slices;
 mod timeout;
-mod token_bucket;
 mod tried;
 #[cfg(test)]
 mod vectors;
 mod walk;
 mod window;
-
-pub use admission::has_limited_rate;
-pub use balance::round_robin::start_among;
-pub use handover::{close_breakers_of, retire, swap_layer};
-pub use outlier::members::{forget_instance, set_members};
-pub use queue::{oldest_since, passed_over_since};
 
 pub use adaptive::AdaptiveRateLimiter;
 pub use admission::{Admission, Admitted, Arriving};
@@ -91,8 +85,7 @@ pub use outcome::{Outcome, OutcomeSet};
 pub use outlier::OutlierDetector;
 pub use pipeline::Pipeline;
 pub use queue::{Popped, Queue, Verdict};
-pub use rate_limit::{KeyedRateLimiter, RateLimiter};
+pub use rate_limit::RateLimiter;
 pub use rejected::Rejected;
 pub use retry_budget::{Drawn, RetryBudget};
 pub use shortcut::{Shortcut, Turn};
-pub use token_bucket::TokenBucket;

@@ -264,28 +264,28 @@ impl Queue {
             Kind::Priority { heap, .. } => heap.pop().map(|Reverse((_, _, entry))| entry),
         }
     }
-}
 
-/// When the oldest item was pushed that is not `gone`, in a queue that may serve newer ones before it.
-pub fn passed_over_since(queue: &Queue, gone: impl Fn(u32) -> bool) -> Option<Instant> {
-    match queue.0 {
-        Kind::Fifo(_) | Kind::Codel(..) => None,
-        _ => oldest_since(queue, gone),
-    }
-}
-
-/// When the oldest item that is not gone was pushed.
-pub fn oldest_since(queue: &Queue, gone: impl Fn(u32) -> bool) -> Option<Instant> {
-    let waits = |entry: &&Entry| !gone(entry.1);
-    let oldest = match &queue.0 {
-        Kind::Fifo(queue) | Kind::Codel(queue, _) | Kind::AdaptiveLifo(queue, _) => {
-            queue.iter().find(waits)
+    /// When the oldest item was pushed that is not `gone`, in a queue that may serve newer ones before it.
+    pub fn passed_over_since(&self, gone: impl Fn(u32) -> bool) -> Option<Instant> {
+        match self.0 {
+            Kind::Fifo(_) | Kind::Codel(..) => None,
+            _ => self.oldest_since(gone),
         }
-        Kind::Lifo(stack) => stack.iter().find(waits),
-        Kind::Fair(fair) => (fair.lines().filter_map(|line| line.iter().find(waits))).min(),
-        Kind::Priority { heap, .. } => heap.iter().map(|it| &it.0.2).filter(waits).min(),
-    };
-    oldest.map(|entry| entry.0)
+    }
+
+    /// When the oldest item that is not gone was pushed.
+    pub fn oldest_since(&self, gone: impl Fn(u32) -> bool) -> Option<Instant> {
+        let waits = |entry: &&Entry| !gone(entry.1);
+        let oldest = match &self.0 {
+            Kind::Fifo(queue) | Kind::Codel(queue, _) | Kind::AdaptiveLifo(queue, _) => {
+                queue.iter().find(waits)
+            }
+            Kind::Lifo(stack) => stack.iter().find(waits),
+            Kind::Fair(fair) => (fair.lines().filter_map(|line| line.iter().find(waits))).min(),
+            Kind::Priority { heap, .. } => heap.iter().map(|it| &it.0.2).filter(waits).min(),
+        };
+        oldest.map(|entry| entry.0)
+    }
 }
 
 fn trim_front(queue: &mut VecDeque<Entry>, gone: &mut impl FnMut(u32) -> bool) {

@@ -316,7 +316,7 @@ impl RetryLayer {
     #[inline(always)]
     pub(crate) fn end(&mut self, now: Instant, outcome: Outcome, frame: &mut Frame) -> Ascend {
         if let Some(budget) = &mut self.budget {
-            budget.call_ended_at(now, outcome, CallMut(frame).drawn());
+            budget.call_ended(now, outcome, CallMut(frame).drawn());
         }
         self.forget(frame);
         *frame = Frame::default();

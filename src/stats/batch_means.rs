@@ -29,23 +29,6 @@ pub const FINER: usize = 4;
 /// hundred times.
 const CRITICAL: f64 = 2.326_347_874;
 
-/// The mean of a series and its interval at `confidence` (0.95), by means of batches; `None` when
-/// there are fewer than `BATCHES · FINER` observations, or one is not finite.
-///
-/// The batches are as long as allows for [`BATCHES`] of them, up to twice as many; what is left over is cut off
-/// the front. See [`sections`] for the interval.
-pub fn batch_means(series: &[f64], confidence: f64) -> Option<(f64, WithinRun)> {
-    if series.len() < BATCHES * FINER {
-        return None;
-    }
-    let finest = series.len() / (BATCHES * FINER);
-    let fine = means(series, finest);
-    let coarse = means(&fine, fine.len() / BATCHES);
-    let mean = coarse.iter().sum::<f64>() / coarse.len() as f64;
-    let within = sections(mean, &coarse, &fine, confidence)?;
-    Some((mean, within))
-}
-
 /// The interval of a figure of a whole series, from its values in sections of equal length: a mean, a
 /// share, a quantile. `finer` holds the same of shorter sections, for the test.
 ///
@@ -70,15 +53,6 @@ pub fn sections(whole: f64, coarse: &[f64], finer: &[f64], confidence: f64) -> O
         batches: k,
         reliable: k >= BATCHES && von_neumann(finer).is_some_and(|z| z < CRITICAL),
     })
-}
-
-/// The means of batches of `size` values; the remainder is cut off the front.
-fn means(series: &[f64], size: usize) -> Vec<f64> {
-    let over = series.len() % size;
-    let batches = series[over..].chunks_exact(size);
-    batches
-        .map(|b| b.iter().sum::<f64>() / size as f64)
-        .collect()
 }
 
 /// The lag-1 autocorrelation; 0 if all values are equal.
@@ -123,7 +97,6 @@ fn von_neumann(values: &[f64]) -> Option<f64> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use proptest::prelude::*;
 
     #[test]
     fn sections_by_hand() {
@@ -145,28 +118,5 @@ mod tests {
         assert!((z - 0.7 / (2f64 / 15.0).sqrt()).abs() < 1e-12);
         assert!(von_neumann(&[1.0, -1.0, 1.0, -1.0]).unwrap() < 0.0);
         assert_eq!(von_neumann(&[5.0; 9]), Some(0.0));
-    }
-
-    #[test]
-    fn a_drifting_series_is_not_relied_upon() {
-        let drifting: Vec<f64> = (0..1000).map(f64::from).collect();
-        assert!(!batch_means(&drifting, 0.95).unwrap().1.reliable);
-        let alternating: Vec<f64> = (0..1000).map(|i| f64::from(i % 2)).collect();
-        let (mean, within) = batch_means(&alternating, 0.95).unwrap();
-        assert!(within.reliable && (mean - 0.5).abs() < 0.05);
-        assert_eq!(batch_means(&drifting[..79], 0.95), None);
-    }
-
-    proptest! {
-        #[test]
-        fn scale_and_shift_go_through(values in prop::collection::vec(0..1000i32, 80..400)) {
-            let plain: Vec<f64> = values.iter().map(|v| f64::from(*v)).collect();
-            let moved: Vec<f64> = plain.iter().map(|v| 4.0 * v + 1024.0).collect();
-            let (mean, within) = batch_means(&plain, 0.95).unwrap();
-            let (other, scaled) = batch_means(&moved, 0.95).unwrap();
-            prop_assert!((other - (4.0 * mean + 1024.0)).abs() < 1e-6);
-            prop_assert!((scaled.half_width - 4.0 * within.half_width).abs() < 1e-6);
-            prop_assert!((BATCHES..2 * BATCHES).contains(&within.batches));
-        }
     }
 }

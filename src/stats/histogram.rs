@@ -210,7 +210,7 @@ impl Histogram {
     }
 
     /// The sum of the values that [`Self::count_above`] counts, by the middles of their buckets.
-    pub(crate) fn sum_above(&self, value: u64) -> u128 {
+    pub fn sum_above(&self, value: u64) -> u128 {
         let above = self
             .filled()
             .filter(|(index, _)| *index > Self::index(value));

@@ -1,4 +1,5 @@
-//! Statistics of simulation output: distributions, time averages, confidence intervals, warm-up.
+//! Statistics of simulation output: distributions, time averages, confidence intervals, warm-up. This crate is not
+//! for users, and may change with any version.
 //!
 //! Values have no units here.
 
@@ -19,7 +20,7 @@ mod variance_shares;
 mod warmup;
 
 pub use backlog::Backlog;
-pub use batch_means::{BATCHES, FINER, WithinRun, batch_means, sections};
+pub use batch_means::{BATCHES, FINER, WithinRun, sections};
 pub use counts::{share_interval, tail_interval};
 pub use gauge::Gauge;
 pub use histogram::Histogram;
@@ -29,13 +30,7 @@ pub use paired::Paired;
 pub use series::{Batch, BoundedSeries};
 pub use stopping::next_check;
 pub use student::{student_t_quantile, student_t_two_sided};
-pub use warmup::{Truncation, mser, mser5};
-
 pub use total_effects::total_effects;
 pub use transient::{Reading, Transient};
 pub use variance_shares::{Factor, Share, variance_shares};
-
-/// The sum of the values of a histogram that are above this one, to within 0.1 %.
-pub fn sum_above(histogram: &crate::Histogram, value: u64) -> u128 {
-    histogram.sum_above(value)
-}
+pub use warmup::{Truncation, mser};

@@ -12,20 +12,6 @@ pub enum Truncation {
     TooShort,
 }
 
-/// The batch size of MSER-5.
-const BATCH: usize = 5;
-
-/// The truncation point in observations, by MSER on the means of batches of five.
-pub fn mser5(series: &[f64]) -> Truncation {
-    let means: Vec<f64> = series
-        .chunks_exact(BATCH)
-        .map(|batch| batch.iter().sum::<f64>() / BATCH as f64)
-        .collect();
-    match mser(&means) {
-        Truncation::At(batches) => Truncation::At(batches * BATCH),
-        Truncation::TooShort => Truncation::TooShort,
-    }
-}
 /// The truncation point that minimises the squared marginal standard error of the rest,
 /// Σ(xᵢ - x̄)²/m² over its m values.
 ///
@@ -62,6 +48,21 @@ pub fn mser(series: &[f64]) -> Truncation {
 mod tests {
     use super::*;
     use proptest::prelude::*;
+
+    /// The batch size of MSER-5.
+    const BATCH: usize = 5;
+
+    /// The truncation point in observations, by MSER on the means of batches of five.
+    fn mser5(series: &[f64]) -> Truncation {
+        let means: Vec<f64> = series
+            .chunks_exact(BATCH)
+            .map(|batch| batch.iter().sum::<f64>() / BATCH as f64)
+            .collect();
+        match mser(&means) {
+            Truncation::At(batches) => Truncation::At(batches * BATCH),
+            Truncation::TooShort => Truncation::TooShort,
+        }
+    }
 
     /// Noise in [-1, 1) without a generator: the golden ratio's multiples, modulo one.
     fn noise(i: usize) -> f64 {

@@ -14,7 +14,6 @@ use balancer::PluginBalancer;
 use layer::PluginLayer;
 use object::Object;
 use policy::config::{CustomConfig, Role};
-use policy::custom::balancer::with_closure;
 use policy::custom::balancer::{CustomBalancer, CustomBalancerConfig};
 use policy::custom::{Custom, Registry, Settings};
 use process::Process;
@@ -100,7 +99,7 @@ impl Plugin {
         let [for_layers, for_balancers] = [Arc::clone(self), Arc::clone(self)];
         let registry = registry.with_closure(&self.name, move |config| for_layers.layer(config));
         let balancer = move |config: &CustomBalancerConfig| for_balancers.balancer(config);
-        with_closure(registry, &self.name, Arc::new(balancer))
+        registry.with_balancer_closure(&self.name, balancer)
     }
 
     /// Ends its processes, and all that they have started.

@@ -78,10 +78,7 @@ impl Paths {
             _ => CallMode::Pipeline,
         };
         let with_class = |way: Shortcut| Some((way, timers[usize::from(way.timer())]?));
-        (
-            mode,
-            pipeline.shortcut_with_outer_timer().and_then(with_class),
-        )
+        (mode, pipeline.shortcut().and_then(with_class))
     }
 }
 

@@ -11,7 +11,7 @@ mod tests;
 use crate::concurrency::{ConcurrencyLimit, Held};
 use crate::config::{AdmissionConfig, AdmissionLayer};
 use crate::outcome::Outcome;
-use crate::rate_limit::KeyedRateLimiter;
+use crate::rate_limit::RateLimiter;
 use crate::rejected::Rejected;
 use admission_control::AdmissionControl;
 use clock::{Duration, Instant};
@@ -40,11 +40,6 @@ pub struct Admission {
     has_limited_rate: bool,
 }
 
-/// Whether the last request that an admission rejected exceeded a rate limit, and was not shed for its load.
-pub fn has_limited_rate(admission: &Admission) -> bool {
-    admission.has_limited_rate
-}
-
 /// A request that arrives at a server.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Arriving {
@@ -64,7 +59,7 @@ pub struct Admitted {
 
 #[derive(Clone, Debug)]
 enum Layer {
-    RateLimit(Box<KeyedRateLimiter>),
+    RateLimit(Box<RateLimiter>),
     ConcurrencyLimit(ConcurrencyLimit),
     PriorityShedding(PriorityShedding),
     AdmissionControl(AdmissionControl),
@@ -91,12 +86,6 @@ impl Admission {
             }
         });
         self.layers = layers.collect();
-    }
-
-    /// Whether it admits everything: a host can then skip it.
-    #[inline]
-    pub fn is_empty(&self) -> bool {
-        self.layers.is_empty()
     }
 
     /// Admits or refuses a request. `random` is only called by [`AdmissionLayer::AdmissionControl`] while it
@@ -236,13 +225,18 @@ impl Admission {
             })
             .min()
     }
+
+    /// Whether the last request that it rejected exceeded a rate limit, and was not shed for its load.
+    pub fn has_limited_rate(&self) -> bool {
+        self.has_limited_rate
+    }
 }
 
 impl Layer {
     fn new(config: &AdmissionLayer) -> Self {
         match config {
             AdmissionLayer::RateLimit { algorithm, keys } => {
-                let limiter = KeyedRateLimiter::new(algorithm, keys.unwrap_or(1));
+                let limiter = RateLimiter::new(algorithm, keys.unwrap_or(1));
                 Self::RateLimit(Box::new(limiter))
             }
             AdmissionLayer::ConcurrencyLimit(algorithm) => {

@@ -33,7 +33,6 @@ fn dice(mut state: u64) -> impl FnMut() -> u64 {
 #[test]
 fn nothing_set_lets_everything_in_and_a_token_is_small() {
     let mut open = admission(vec![]);
-    assert!(open.is_empty());
     let token = open.admit(ms(0), &ANY, &mut never).expect("let in");
     open.dropped(ms(1), token);
     assert_eq!(open.concurrency_limit(), None);

@@ -11,7 +11,7 @@ mod maglev;
 mod peak_ewma;
 mod priority;
 mod random;
-pub(crate) mod round_robin;
+mod round_robin;
 mod weighted;
 mod zone_aware;
 

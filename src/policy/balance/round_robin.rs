@@ -39,9 +39,11 @@ fn first(instances: u32, salt: u64) -> u32 {
     ((u128::from(mix(salt)) * u128::from(instances)) >> 64) as u32
 }
 
-/// Lets a new round robin start at one of the first `instances`, however many more there may be later.
-pub fn start_among(balancer: &mut Balancer, instances: u32, salt: u64) {
-    if let Balancer::RoundRobin(turns) = balancer {
-        turns.next = first(instances, salt);
+impl Balancer {
+    /// Lets a new round robin start at one of the first `instances`, however many more there may be later.
+    pub fn start_among(&mut self, instances: u32, salt: u64) {
+        if let Self::RoundRobin(turns) = self {
+            turns.next = first(instances, salt);
+        }
     }
 }

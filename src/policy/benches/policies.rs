@@ -5,8 +5,8 @@ use divan::{Bencher, black_box};
 use stormglass_policy::config::*;
 use stormglass_policy::{
     Action, Actions, Admission, Arriving, Bulkhead, CircuitBreaker, ClientThrottle,
-    ConcurrencyLimit, Drawn, Env, Frame, KeyedRateLimiter, Outcome, OutlierDetector, Pipeline,
-    RateLimiter, RetryBudget, Sink, TokenBucket, Usable,
+    ConcurrencyLimit, Drawn, Env, Frame, Outcome, OutlierDetector, Pipeline, RateLimiter,
+    RetryBudget, Sink, Usable,
 };
 
 fn main() {
@@ -135,13 +135,6 @@ fn outlier_usable_record(bencher: Bencher<'_, '_>, ejected: u32) {
     });
 }
 
-#[divan::bench]
-fn token_bucket(bencher: Bencher<'_, '_>) {
-    let mut bucket = TokenBucket::new(700_000.0, 100.0);
-    let mut ticks = Ticks(0);
-    bencher.bench_local(|| bucket.try_take(black_box(ticks.next())).is_ok());
-}
-
 /// The same load for every algorithm: a million requests a second, of which it lets in seven in ten.
 const RATES: [(&str, RateAlgorithm); 7] = [
     (
@@ -206,18 +199,22 @@ const RATE_NAMES: [&str; 7] = [
 
 #[divan::bench(args = RATE_NAMES)]
 fn rate_limit_try_acquire(bencher: Bencher<'_, '_>, name: &str) {
-    let mut limiter = RateLimiter::new(&rate(name));
+    let mut limiter = RateLimiter::new(&rate(name), 1);
     let mut ticks = Ticks(0);
-    bencher.bench_local(|| limiter.try_acquire(black_box(ticks.next())).is_ok());
+    bencher.bench_local(|| limiter.try_acquire(0, black_box(ticks.next())).is_ok());
 }
 
 /// With calls that wait for up to twenty microseconds, so that there is always a queue.
 #[divan::bench(args = RATE_NAMES)]
 fn rate_limit_reserve(bencher: Bencher<'_, '_>, name: &str) {
-    let mut limiter = RateLimiter::new(&rate(name));
+    let mut limiter = RateLimiter::new(&rate(name), 1);
     let mut ticks = Ticks(0);
     let max_wait = Duration::from_nanos(20_000);
-    bencher.bench_local(|| limiter.reserve(black_box(ticks.next()), max_wait).is_ok());
+    bencher.bench_local(|| {
+        limiter
+            .reserve(0, black_box(ticks.next()), max_wait)
+            .is_ok()
+    });
 }
 
 /// The cost of finding one of a hundred thousand keys.
@@ -227,7 +224,7 @@ fn rate_limit_keyed(bencher: Bencher<'_, '_>) {
         rate: 7.0,
         burst: 10,
     };
-    let mut limiter = KeyedRateLimiter::new(&algorithm, 100_000);
+    let mut limiter = RateLimiter::new(&algorithm, 100_000);
     for key in 0..100_000 {
         assert!(limiter.try_acquire(key, Instant::ZERO).is_ok());
     }

@@ -86,38 +86,17 @@ pub type MakeBalancer = fn(&CustomBalancerConfig) -> Result<Box<dyn CustomBalanc
 
 /// A [`MakeBalancer`] that may have state.
 #[derive(Clone)]
-pub(super) struct BalancerMaker(Arc<MakeWithState>);
+pub(super) struct BalancerMaker(pub(super) Arc<MakeWithState>);
 
 type MakeWithState = dyn Fn(&CustomBalancerConfig) -> Result<Box<dyn CustomBalancer>, String>
     + Send
     + Sync
     + RefUnwindSafe;
 
-impl BalancerMaker {
-    pub(super) fn new(make: MakeBalancer) -> Self {
-        Self(Arc::new(make))
-    }
-}
-
 impl fmt::Debug for BalancerMaker {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("BalancerMaker").finish_non_exhaustive()
     }
-}
-
-use crate::custom::Registry;
-
-/// [`Registry::with_balancer`] for a closure.
-pub fn with_closure(mut registry: Registry, name: &str, make: Arc<MakeWithState>) -> Registry {
-    registry
-        .balancers
-        .insert(name.to_owned(), BalancerMaker(make));
-    registry
-}
-
-/// Sets the [`load`](Instance::load) of an instance.
-pub fn set_load(driver: &mut BalancerDriver, instance: u32, load: u32) {
-    driver.instances[instance as usize].load = load;
 }
 
 /// A custom balancer with its settings, from [`Registry::balancer`](super::Registry::balancer).
@@ -205,5 +184,10 @@ impl BalancerDriver {
             instance.in_flight = left;
             self.balancer.record(instance, attempt);
         }
+    }
+
+    /// Sets the [`load`](Instance::load) of an instance.
+    pub fn set_load(&mut self, instance: u32, load: u32) {
+        self.instances[instance as usize].load = load;
     }
 }

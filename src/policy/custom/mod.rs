@@ -275,9 +275,23 @@ impl Registry {
 
     /// Adds a load balancer under a name; one of the same name is replaced.
     #[must_use]
-    pub fn with_balancer(mut self, name: &str, make: MakeBalancer) -> Self {
-        self.balancers
-            .insert(name.to_owned(), BalancerMaker::new(make));
+    pub fn with_balancer(self, name: &str, make: MakeBalancer) -> Self {
+        self.with_balancer_closure(name, make)
+    }
+
+    /// The same for a balancer that needs more than its configuration.
+    #[must_use]
+    pub fn with_balancer_closure(
+        mut self,
+        name: &str,
+        make: impl Fn(&CustomBalancerConfig) -> Result<Box<dyn balancer::CustomBalancer>, String>
+        + Send
+        + Sync
+        + RefUnwindSafe
+        + 'static,
+    ) -> Self {
+        let maker = BalancerMaker(Arc::new(make));
+        self.balancers.insert(name.to_owned(), maker);
         self
     }
 

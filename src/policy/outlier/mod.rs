@@ -17,7 +17,7 @@ use crate::config::{EjectionRules, OutlierConfig, SuccessRate};
 use crate::outcome::Outcome;
 use clock::{Duration, Instant};
 
-pub(crate) mod members;
+mod members;
 mod nginx;
 
 /// One caller's record of failures of the instances of one service.

@@ -1,6 +1,6 @@
 //! The rate limit as a layer of a pipeline.
 
-use super::KeyedRateLimiter;
+use super::RateLimiter;
 use crate::config::{RateAlgorithm, RateLimitConfig};
 use crate::driver::{Action, Env, Sink, TimerId};
 use crate::frame::{Frame, Root};
@@ -17,7 +17,7 @@ const REFUSED: u32 = u32::MAX;
 
 #[derive(Clone, Debug)]
 pub(crate) struct RateLimitLayer {
-    limiters: Scoped<KeyedRateLimiter>,
+    limiters: Scoped<RateLimiter>,
     keys: Option<u32>,
     /// The driver's distribution of the tokens that a call takes.
     cost: Option<u32>,
@@ -29,7 +29,7 @@ pub(crate) struct RateLimitLayer {
 
 impl RateLimitLayer {
     pub(crate) fn new(config: &RateLimitConfig, instances: u32) -> Self {
-        let initial_state = KeyedRateLimiter::of_layer(config);
+        let initial_state = RateLimiter::of_layer(config);
         Self {
             limiters: Scoped::new(config.scope, instances, initial_state),
             keys: config.keys,

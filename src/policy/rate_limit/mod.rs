@@ -16,80 +16,39 @@ mod warming_up;
 
 use crate::config::{LimiterLibrary, RateAlgorithm, RateLimitConfig};
 use crate::rejected::Rejected;
-pub(crate) use cells::Cells;
-use cells::LeakyBucket;
+use cells::{Cells, LeakyBucket};
 use clock::{Duration, Instant};
 use cycles::Cycles;
 use fixed_window::FixedWindow;
-use lane::Lane;
-pub(crate) use lane::{Meter, refusal};
+use lane::{Lane, Meter, refusal};
 pub(crate) use layer::RateLimitLayer;
 use sentinel::FlowRule;
 use sliding_counter::SlidingCounter;
 use sliding_log::SlidingLog;
 use warming_up::WarmingUp;
 
-/// Limits a rate, by any of the algorithms.
+/// Limits a rate, by any of the algorithms, separately for each of many keys (customers).
+///
+/// A state is created when its key is first used, together with those of neighbouring keys.
 ///
 /// ```
 /// use clock::{Duration, Instant};
 /// use stormglass_policy::RateLimiter;
 /// use stormglass_policy::config::RateAlgorithm;
 ///
-/// let mut limiter = RateLimiter::new(&RateAlgorithm::Gcra { rate: 10.0, burst: 1 });
-/// let now = Instant::ZERO;
-/// limiter.try_acquire(now)?;
-/// let back = limiter.try_acquire(now).unwrap_err().retry_at.unwrap();
+/// let mut limiter = RateLimiter::new(&RateAlgorithm::Gcra { rate: 10.0, burst: 1 }, 1);
+/// let (key, now) = (0, Instant::ZERO);
+/// limiter.try_acquire(key, now)?;
+/// let back = limiter.try_acquire(key, now).unwrap_err().retry_at.unwrap();
 /// assert_eq!(back, now + Duration::from_millis(100));
 /// // Or wait for it; and give the turn back when the wait is broken off.
-/// let turn = limiter.reserve(now, Duration::from_millis(200))?;
-/// limiter.give_back(turn);
-/// limiter.try_acquire(back)?;
+/// let turn = limiter.reserve(key, now, Duration::from_millis(200))?;
+/// limiter.give_back(key, turn);
+/// limiter.try_acquire(key, back)?;
 /// # Ok::<(), stormglass_policy::Rejected>(())
 /// ```
 #[derive(Clone, Debug)]
-pub struct RateLimiter(KeyedRateLimiter);
-
-impl RateLimiter {
-    /// Creates a limiter in its initial state. Values out of range are replaced by the nearest valid ones.
-    pub fn new(algorithm: &RateAlgorithm) -> Self {
-        Self(KeyedRateLimiter::new(algorithm, 1))
-    }
-
-    /// Requests a slot for a call that does not wait.
-    ///
-    /// # Errors
-    ///
-    /// [`Rejected`] if there is none, with the time of the next one (`None`: never).
-    #[inline]
-    pub fn try_acquire(&mut self, now: Instant) -> Result<(), Rejected> {
-        self.0.try_acquire(0, now)
-    }
-
-    /// Requests a slot for a call that can wait at most `max_wait`; returns the time of the slot. Times must
-    /// not decrease. A leaky bucket also refuses if its capacity of waiting calls is reached.
-    ///
-    /// # Errors
-    ///
-    /// [`Rejected`] if the next slot is too late, with the first time at which the same request can succeed. No
-    /// slot is taken.
-    #[inline]
-    pub fn reserve(&mut self, now: Instant, max_wait: Duration) -> Result<Instant, Rejected> {
-        self.0.reserve(0, now, max_wait)
-    }
-
-    /// Returns the slot of a call that stops waiting for it, for the next call that can use it: calls behind it
-    /// have already been given their times. Resilience4j's cycles do not support this, and the slot is lost.
-    pub fn give_back(&mut self, turn: Instant) {
-        self.0.give_back(0, turn);
-    }
-}
-
-/// A separate limiter for each of many keys (customers).
-///
-/// A state is created when its key is first used, together with those of neighbouring keys.
-#[derive(Clone, Debug)]
-pub struct KeyedRateLimiter {
+pub struct RateLimiter {
     keys: u32,
     lanes: Lanes,
 }
@@ -121,8 +80,8 @@ macro_rules! with_pages {
     };
 }
 
-impl KeyedRateLimiter {
-    /// Keys count modulo `keys`, at least 1.
+impl RateLimiter {
+    /// Values out of range are replaced by the nearest valid ones. Keys count modulo `keys`, at least 1.
     pub fn new(algorithm: &RateAlgorithm, keys: u32) -> Self {
         let lanes = match *algorithm {
             RateAlgorithm::TokenBucket { rate, burst } => {
@@ -167,19 +126,23 @@ impl KeyedRateLimiter {
         limiter
     }
 
-    /// See [`RateLimiter::try_acquire`].
+    /// Requests a slot for a call that does not wait.
     ///
     /// # Errors
-    /// As there.
+    ///
+    /// [`Rejected`] if there is none, with the time of the next one (`None`: never).
     #[inline]
     pub fn try_acquire(&mut self, key: u64, now: Instant) -> Result<(), Rejected> {
         self.reserve(key, now, Duration::ZERO).map(|_| ())
     }
 
-    /// See [`RateLimiter::reserve`].
+    /// Requests a slot for a call that can wait at most `max_wait`; returns the time of the slot. Times must
+    /// not decrease. A leaky bucket also refuses if its capacity of waiting calls is reached.
     ///
     /// # Errors
-    /// As there.
+    ///
+    /// [`Rejected`] if the next slot is too late, with the first time at which the same request can succeed. No
+    /// slot is taken.
     #[inline]
     pub fn reserve(
         &mut self,
@@ -219,7 +182,8 @@ impl KeyedRateLimiter {
         taken.map_err(|turn| refusal(turn, max_wait, Instant::ZERO))
     }
 
-    /// See [`RateLimiter::give_back`].
+    /// Returns the slot of a call that stops waiting for it, for the next call that can use it: calls behind it
+    /// have already been given their times. Resilience4j's cycles do not support this, and the slot is lost.
     pub fn give_back(&mut self, key: u64, turn: Instant) {
         let lane = self.lane(key);
         with_pages!(&mut self.lanes, pages => {

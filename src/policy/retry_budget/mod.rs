@@ -43,7 +43,7 @@ use tokens::Tokens;
 /// } else {
 ///     Outcome::Error
 /// };
-/// budget.call_ended(end, drawn);
+/// budget.call_ended(now, end, drawn);
 /// ```
 #[derive(Clone, Debug)]
 pub struct RetryBudget(Kind);
@@ -186,15 +186,9 @@ impl RetryBudget {
         }
     }
 
-    /// A call has ended with an outcome, at the time of the last call to this budget.
-    #[inline]
-    pub fn call_ended(&mut self, outcome: Outcome, drawn: Drawn) {
-        self.call_ended_at(Instant::ZERO, outcome, drawn);
-    }
-
     /// A call has ended at `now`, from which the deposit of a success counts.
     #[inline(always)]
-    pub fn call_ended_at(&mut self, now: Instant, outcome: Outcome, drawn: Drawn) {
+    pub fn call_ended(&mut self, now: Instant, outcome: Outcome, drawn: Drawn) {
         match &mut self.0 {
             Kind::Ratio(budget) if outcome.is_success() => {
                 budget.deposit(now, Depositors::Successes)

@@ -45,12 +45,12 @@ fn where_only_successes_pay_an_outage_leaves_the_free_retries() {
     });
     for _ in 0..100 {
         budget.call_started(at(0));
-        budget.call_ended_at(at(0), Outcome::Error, Drawn::default());
+        budget.call_ended(at(0), Outcome::Error, Drawn::default());
     }
     assert_eq!(budget.balance(at(0)), 10.0);
     for _ in 0..5 {
         budget.call_started(at(0));
-        budget.call_ended_at(at(3), Outcome::Success, Drawn::default());
+        budget.call_ended(at(3), Outcome::Success, Drawn::default());
     }
     // Deposits last for 10 s from the end of the call.
     assert_eq!(budget.balance(at(12)).floor(), 11.0);
@@ -82,7 +82,9 @@ fn tokens_start_full_and_successes_pay_back_up_to_the_capacity() {
         refund: 1.0,
         deposit: 0.0,
     });
-    let success = |budget: &mut RetryBudget| budget.call_ended(Outcome::Success, Drawn::default());
+    let success = |budget: &mut RetryBudget| {
+        budget.call_ended(Instant::ZERO, Outcome::Success, Drawn::default())
+    };
     success(&mut budget);
     assert_eq!(budget.balance(ALL), 12.0);
     assert!(withdraw(&mut budget, ALL) && withdraw(&mut budget, ALL));
@@ -116,12 +118,12 @@ fn the_aws_quota_charges_by_failure_and_gives_back_what_the_last_retry_took() {
         assert!(budget.withdraw(ALL, failure, &mut drawn));
         assert_eq!(budget.balance(ALL), left);
     }
-    budget.call_ended(Outcome::Success, drawn);
+    budget.call_ended(Instant::ZERO, Outcome::Success, drawn);
     assert_eq!(budget.balance(ALL), 77.0);
     // Without a retry: one.
-    budget.call_ended(Outcome::Success, Drawn::default());
+    budget.call_ended(Instant::ZERO, Outcome::Success, Drawn::default());
     assert_eq!(budget.balance(ALL), 78.0);
-    budget.call_ended(Outcome::Error, drawn);
+    budget.call_ended(Instant::ZERO, Outcome::Error, drawn);
     assert_eq!(budget.balance(ALL), 78.0);
 }
 
@@ -132,7 +134,7 @@ fn a_refusal_of_the_aws_quota_leaves_what_was_paid_before() {
     assert!(budget.withdraw(ALL, Some(Outcome::Error), &mut drawn));
     assert!(!budget.withdraw(ALL, Some(Outcome::Timeout), &mut drawn));
     assert_eq!(budget.balance(ALL), 7.0);
-    budget.call_ended(Outcome::Degraded, drawn);
+    budget.call_ended(Instant::ZERO, Outcome::Degraded, drawn);
     assert_eq!(budget.balance(ALL), 12.0);
 }
 
@@ -150,7 +152,7 @@ fn grpc_stops_at_half_and_counts_exactly() {
     }
     budget.attempt_failed(Instant::ZERO);
     for successes in 1..=11 {
-        budget.call_ended(Outcome::Success, Drawn::default());
+        budget.call_ended(Instant::ZERO, Outcome::Success, Drawn::default());
         assert_eq!(withdraw(&mut budget, ALL), successes == 11, "{successes}");
     }
 }
@@ -172,7 +174,7 @@ fn envoy_frees_a_place_when_the_retry_fails_or_the_call_ends() {
     assert!(!budget.withdraw(ALL, error, &mut drawn[1]));
     // The retry of the first call has failed, too: its slot is free for the call's next retry.
     assert!(budget.withdraw(ALL, error, &mut drawn[0]));
-    budget.call_ended(Outcome::Error, drawn[0]);
+    budget.call_ended(Instant::ZERO, Outcome::Error, drawn[0]);
     assert!(budget.withdraw(ALL, error, &mut drawn[1]));
     budget.call_given_up(drawn[1]);
     assert!(budget.is_idle());
@@ -259,7 +261,9 @@ fn drive(
                 budget.resume(&mut calls[which].drawn);
                 calls[which].paused = false;
             }
-            Word::End(outcome) => budget.call_ended(outcome, calls.swap_remove(which).drawn),
+            Word::End(outcome) => {
+                budget.call_ended(Instant::ZERO, outcome, calls.swap_remove(which).drawn)
+            }
             Word::GiveUp => budget.call_given_up(calls.swap_remove(which).drawn),
             Word::Fail(_) | Word::Start => {}
         }

@@ -40,13 +40,8 @@ pub struct Shortcut {
 }
 
 impl Pipeline {
-    /// `None` if the layers allow no shortcut with a single timer.
+    /// `None` if the layers allow none.
     pub fn shortcut(&self) -> Option<Shortcut> {
-        self.shortcut.filter(|way| way.outer_timer().is_none())
-    }
-
-    /// The same for a driver that also sets [`Shortcut::outer_timer`].
-    pub fn shortcut_with_outer_timer(&self) -> Option<Shortcut> {
         self.shortcut
     }
 }

@@ -50,10 +50,7 @@ fn pipeline(
     for (number, layer) in random.into_iter().filter(|it| !is_timeout(it)).enumerate() {
         for at in places(number, layers.len()) {
             layers.insert(at, layer.clone());
-            if of(&layers)
-                .shortcut_with_outer_timer()
-                .is_some_and(is_wanted)
-            {
+            if of(&layers).shortcut().is_some_and(is_wanted) {
                 break;
             }
             layers.remove(at);
@@ -70,8 +67,8 @@ proptest! {
         calls in prop::collection::vec((0..20_u64, any::<bool>()), 1..30),
     ) {
         let mut long = pipeline(random, timeouts, |number, _| vec![number % 2], |_| true);
-        let shortcut = long.shortcut_with_outer_timer().unwrap();
-        prop_assert_eq!(long.shortcut().is_some(), timeouts == 1);
+        let shortcut = long.shortcut().unwrap();
+        prop_assert_eq!(shortcut.outer_timer().is_none(), timeouts == 1);
         let timers = Vec::from_iter(shortcut.outer_timer().into_iter().chain([shortcut.timer()]));
         let mut now = Instant::ZERO;
         for (gap, succeeds) in calls {

@@ -14,7 +14,6 @@ use clock::Instant;
 
 /// What [`Shortcut::turn`] has decided.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[non_exhaustive]
 pub struct Turn {
     /// The attempt that has timed out.
     pub cancel: Option<Attempt>,

@@ -39,16 +39,19 @@ fn resilience4j_reserve(case: &Value) {
         Value::String(text) => text.clone(),
         other => other.to_string(),
     };
-    let mut limiter = RateLimiter::new(&RateAlgorithm::Cycles {
-        limit: case["given"]["limit_for_period"].as_u64().expect("a count") as u32,
-        period: time(&text(&case["given"]["period"])),
-    });
+    let mut limiter = RateLimiter::new(
+        &RateAlgorithm::Cycles {
+            limit: case["given"]["limit_for_period"].as_u64().expect("a count") as u32,
+            period: time(&text(&case["given"]["period"])),
+        },
+        1,
+    );
     let timeout = time(&text(&case["given"]["timeout"]));
     for step in case["steps"].as_array().expect("steps") {
         let at = text(&step[0]);
         let now = Instant::ZERO + time(at.strip_prefix("t=").expect("a time"));
         if step[1] == "reserve" {
-            let turn = limiter.reserve(now, timeout);
+            let turn = limiter.reserve(0, now, timeout);
             match text(&step[2]).split(' ').next().expect("a word") {
                 "-1" => assert!(turn.is_err(), "{step}"),
                 "0" => assert_eq!(turn, Ok(now), "{step}"),
@@ -66,14 +69,14 @@ fn resilience4j_reserve(case: &Value) {
                 retry_at: Some(now + wait),
             })
         };
-        assert_eq!(limiter.clone().try_acquire(now), expected, "{step}");
+        assert_eq!(limiter.clone().try_acquire(0, now), expected, "{step}");
         let available: i64 = available
             .strip_prefix("avail ")
             .map(str::parse)
             .expect("a state")
             .expect("a number");
         let mut probe = limiter.clone();
-        let left = (0..9).take_while(|_| probe.try_acquire(now).is_ok());
+        let left = (0..9).take_while(|_| probe.try_acquire(0, now).is_ok());
         assert_eq!(left.count() as i64, available.max(0), "{step}");
     }
 }

@@ -253,7 +253,7 @@ fn aws_shared_quota(case: &Value) {
     });
     for (thread, step) in steps {
         if step["expected"]["outcome"] == "success" {
-            budget.call_ended(Outcome::Success, drawn[thread]);
+            budget.call_ended(Instant::ZERO, Outcome::Success, drawn[thread]);
         } else {
             assert!(budget.withdraw(now, Some(Outcome::Error), &mut drawn[thread]));
         }
@@ -345,7 +345,7 @@ fn grpc_throttle(case: &Value) {
         };
         match word {
             "F" => budget.attempt_failed(Instant::ZERO),
-            _ => budget.call_ended(Outcome::Success, Drawn::default()),
+            _ => budget.call_ended(Instant::ZERO, Outcome::Success, Drawn::default()),
         }
         let granted = budget.withdraw(Instant::ZERO, None, &mut Drawn::default());
         assert_eq!(granted, above, "{step}");

@@ -39,7 +39,6 @@ pub enum HealthTimer {
 
 /// How a probe has ended.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum ProbeResult {
     /// The instance has answered as expected.
     Passed,

@@ -5,7 +5,8 @@
 //! (Kleinrock, *Queueing Systems* 1, 3.2). The counts are those of a fixed seed; the bounds allow three
 //! standard errors of 400 studies, 3.3 %, around what is claimed.
 
-use stormglass_stats::{Paired, Summary, batch_means, next_check};
+use proptest::prelude::*;
+use stormglass_stats::{BATCHES, FINER, Paired, Summary, WithinRun, next_check, sections};
 
 const STUDIES: u32 = 400;
 
@@ -130,4 +131,53 @@ fn the_interval_at_which_a_sequence_stops() {
     });
     assert!(looks > 2 * STUDIES, "it goes on: {looks} looks");
     assert!((0.90..=0.983).contains(&covered), "{covered}");
+}
+
+/// The mean of a series and its interval at `confidence` (0.95), by means of batches; `None` when
+/// there are fewer than `BATCHES · FINER` observations, or one is not finite.
+///
+/// The batches are as long as allows for [`BATCHES`] of them, up to twice as many; what is left over is cut off
+/// the front. See [`sections`] for the interval.
+fn batch_means(series: &[f64], confidence: f64) -> Option<(f64, WithinRun)> {
+    if series.len() < BATCHES * FINER {
+        return None;
+    }
+    let finest = series.len() / (BATCHES * FINER);
+    let fine = means(series, finest);
+    let coarse = means(&fine, fine.len() / BATCHES);
+    let mean = coarse.iter().sum::<f64>() / coarse.len() as f64;
+    let within = sections(mean, &coarse, &fine, confidence)?;
+    Some((mean, within))
+}
+
+/// The means of batches of `size` values; the remainder is cut off the front.
+fn means(series: &[f64], size: usize) -> Vec<f64> {
+    let over = series.len() % size;
+    let batches = series[over..].chunks_exact(size);
+    batches
+        .map(|b| b.iter().sum::<f64>() / size as f64)
+        .collect()
+}
+
+#[test]
+fn a_drifting_series_is_not_relied_upon() {
+    let drifting: Vec<f64> = (0..1000).map(f64::from).collect();
+    assert!(!batch_means(&drifting, 0.95).unwrap().1.reliable);
+    let alternating: Vec<f64> = (0..1000).map(|i| f64::from(i % 2)).collect();
+    let (mean, within) = batch_means(&alternating, 0.95).unwrap();
+    assert!(within.reliable && (mean - 0.5).abs() < 0.05);
+    assert_eq!(batch_means(&drifting[..79], 0.95), None);
+}
+
+proptest! {
+    #[test]
+    fn scale_and_shift_go_through(values in prop::collection::vec(0..1000i32, 80..400)) {
+        let plain: Vec<f64> = values.iter().map(|v| f64::from(*v)).collect();
+        let moved: Vec<f64> = plain.iter().map(|v| 4.0 * v + 1024.0).collect();
+        let (mean, within) = batch_means(&plain, 0.95).unwrap();
+        let (other, scaled) = batch_means(&moved, 0.95).unwrap();
+        prop_assert!((other - (4.0 * mean + 1024.0)).abs() < 1e-6);
+        prop_assert!((scaled.half_width - 4.0 * within.half_width).abs() < 1e-6);
+        prop_assert!((BATCHES..2 * BATCHES).contains(&within.batches));
+    }
 }

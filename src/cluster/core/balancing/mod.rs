@@ -151,7 +151,7 @@ impl Peers {
             }),
             _ => Balancer::new(config, instances, salt),
         };
-        policy::start_among(&mut self.balancer, choice.initial_instances, salt);
+        self.balancer.start_among(choice.initial_instances, salt);
         // Each priority level has its own panic mode, so the detector needs none.
         let has_levels =
             choice.priority.is_some() && matches!(self.balancer, Balancer::ZoneAware(_));

@@ -7,7 +7,6 @@ use clock::Instant;
 use engine::{Bits, Keyed};
 use policy::Usable;
 use policy::balance::Balancer;
-use policy::custom::balancer::set_load;
 
 /// Separates the draws of a balancer from the other draws of an attempt.
 const BALANCER: u64 = 0x6261_6c61_6e63_6572;
@@ -140,11 +139,7 @@ impl Peers {
             let first = all.partition_point(|it| it.service < self.service);
             for &number in &choice {
                 let server = &all[first + number as usize];
-                set_load(
-                    custom,
-                    number,
-                    server.busy + server.waiting + server.unaccepted,
-                );
+                custom.set_load(number, server.busy + server.waiting + server.unaccepted);
             }
             let HashInput(_, bits, origin, _) = hashed;
             let key = (origin.key != NO_KEY).then_some(origin.key.into());

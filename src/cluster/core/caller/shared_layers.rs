@@ -10,7 +10,6 @@ use crate::core::{Core, SlotId};
 use crate::facts::BulkheadFact;
 use crate::observer::Reporter;
 use policy::config::LayerConfig;
-use policy::{retire, swap_layer};
 
 /// A layer of a channel whose state other channels use, too.
 #[derive(Clone, Copy, Debug)]
@@ -80,7 +79,8 @@ impl Core {
             let (holder, there) =
                 std::mem::replace(&mut self.call_graph.holders[state], (id, position));
             if let Ok([own, other]) = self.channels.get_disjoint_mut([id.index(), holder.index()]) {
-                swap_layer([(&mut own.pipeline, position), (&mut other.pipeline, there)]);
+                own.pipeline
+                    .swap_layer(position, &mut other.pipeline, there);
                 report_move(&mut self.reporter, other);
                 report_move(&mut self.reporter, own);
             }
@@ -113,10 +113,11 @@ impl Core {
                 let pair = self.channels.get_disjoint_mut([old.index(), new.index()]);
                 let [old, new] = pair.expect("channels of two policies");
                 let policies = &self.call_graph.policies;
-                retire(
+                old.pipeline.retire(
                     self.now,
-                    (&mut old.pipeline, &policies[before]),
-                    (&mut new.pipeline, &policies[after]),
+                    &policies[before],
+                    &mut new.pipeline,
+                    &policies[after],
                 );
                 report_breakers(&mut self.reporter, old);
             }

@@ -268,7 +268,10 @@ impl Core {
                 if let Some(at) = rejected.retry_at {
                     *entry(&mut self.permits.pushbacks, root) = (task.key, at.since(self.now));
                 }
-                let limit = policy::has_limited_rate(&guard.admission).then_some(Detail::RateLimit);
+                let limit = guard
+                    .admission
+                    .has_limited_rate()
+                    .then_some(Detail::RateLimit);
                 self.turn_away(root, limit.is_none(), limit);
                 false
             }
@@ -288,7 +291,7 @@ impl Core {
             .shown(context, (task.origin, &self.workloads), deadline);
         let instance = &mut self.instances[task.instance];
         let is_gone = |task| self.tasks[TaskId::from(task)].state == TaskState::Zombie;
-        let oldest = policy::oldest_since(&instance.queue, is_gone);
+        let oldest = instance.queue.oldest_since(is_gone);
         shown.queue_length = Some(instance.waiting);
         shown.queue_age = Some(self.now.since(oldest.unwrap_or(self.now)));
         // Its draws leave those of the other checks as they are.
@@ -357,7 +360,7 @@ impl Core {
         let is_gone = |task| self.tasks[TaskId::from(task)].state == TaskState::Zombie;
         if let Some(guard) = &mut instance.guard
             && guard.config.1.is_some_and(|it| it.queue_wait.is_some())
-            && let Some(since) = policy::passed_over_since(&instance.queue, is_gone)
+            && let Some(since) = instance.queue.passed_over_since(is_gone)
         {
             guard.queue_changed(self.now, instance.waiting, self.now.since(since));
         }

@@ -193,7 +193,7 @@ impl Core {
         self.hosts_changed(peers);
         for channel in self.channels.iter_mut() {
             if channel.peers == peers && channel.has_breakers {
-                policy::close_breakers_of(&mut channel.pipeline, self.now, local);
+                channel.pipeline.close_breakers_of(self.now, local);
                 report_breakers(&mut self.reporter, channel);
             }
         }

@@ -39,17 +39,6 @@ fn overloaded_it_drops_what_waited_more_than_twice_the_target() {
     assert!(codel.observe(now, ms(11)));
 }
 
-/// The loads of folly's `CodelTest`: the shortest wait of an interval as a share of 10 ms, twice the target.
-#[test]
-fn the_load_is_the_least_wait_against_twice_the_target() {
-    let mut codel = Codel::new(config::Codel::default());
-    assert_eq!(codel.load(), 0.0);
-    for (wait, load) in [(40, 1.0), (10, 1.0), (7, 0.7), (2, 0.2), (9, 0.2)] {
-        codel.observe(Instant::ZERO, ms(wait));
-        assert_eq!(codel.load(), load, "{wait} ms");
-    }
-}
-
 #[test]
 fn a_target_above_the_interval_is_the_interval() {
     let mut codel = Codel::new(config::Codel {

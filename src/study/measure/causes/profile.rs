@@ -179,10 +179,7 @@ fn subjects(times: &Pooled) -> impl Iterator<Item = (Subject, &Histogram)> {
 fn counted(latencies: &Histogram, limits: &[Duration]) -> Vec<(u64, u128)> {
     let above = limits.iter().map(|limit| {
         let limit = limit.as_nanos();
-        (
-            latencies.count_above(limit),
-            stats::sum_above(latencies, limit),
-        )
+        (latencies.count_above(limit), latencies.sum_above(limit))
     });
     std::iter::once((latencies.count(), latencies.sum()))
         .chain(above)

@@ -166,7 +166,7 @@ impl Hosts {
             if matches!((&self.rules, members.len()), (Rules::Plain, 1)) {
                 members.clear();
             }
-            policy::set_members(&mut detector, &members);
+            detector.set_members(&members);
             self.detector = Some(detector);
         }
     }
@@ -175,7 +175,7 @@ impl Hosts {
     pub(super) fn replaced(&mut self, now: Instant, host: u32) {
         self.with_detector(now, |detector, time| {
             detector.advance(time);
-            policy::forget_instance(detector, host);
+            detector.forget_instance(host);
         });
         if self.is_candidate(host) {
             let record = &mut self.records_mut()[host as usize];

@@ -113,7 +113,7 @@ struct Crowd {
 impl Crowd {
     fn new(algorithm: RateAlgorithm) -> Self {
         Self {
-            limiter: RateLimiter::new(&algorithm),
+            limiter: RateLimiter::new(&algorithm, 1),
             now: 0,
             went: Vec::new(),
             waiting: Vec::new(),
@@ -131,7 +131,7 @@ impl Crowd {
     fn ask(&mut self, max_wait: u64) -> Result<(), Rejected> {
         let turn = self
             .limiter
-            .reserve(ns(self.now), span(max_wait))?
+            .reserve(0, ns(self.now), span(max_wait))?
             .as_nanos();
         assert!(self.now <= turn && turn <= self.now + max_wait);
         if turn == self.now {
@@ -145,7 +145,7 @@ impl Crowd {
     fn leave(&mut self, who: usize) {
         if !self.waiting.is_empty() {
             let turn = self.waiting.swap_remove(who % self.waiting.len());
-            self.limiter.give_back(ns(turn));
+            self.limiter.give_back(0, ns(turn));
         }
     }
 }
@@ -187,17 +187,17 @@ proptest! {
                 1 => { let _ = crowd.ask(2 * n); }
                 _ => { let _ = crowd.ask(0); }
             }
-            let Err(Rejected { retry_at }) = crowd.limiter.clone().reserve(ns(crowd.now), span(max_wait))
+            let Err(Rejected { retry_at }) = crowd.limiter.clone().reserve(0, ns(crowd.now), span(max_wait))
             else {
                 continue;
             };
             let back = retry_at.expect("it comes").as_nanos();
             prop_assert!(back > crowd.now);
             for early in crowd.now..back {
-                let asked = crowd.limiter.clone().reserve(ns(early), span(max_wait));
+                let asked = crowd.limiter.clone().reserve(0, ns(early), span(max_wait));
                 prop_assert_eq!(asked, Err(Rejected { retry_at }), "at {}", early);
             }
-            prop_assert!(crowd.limiter.clone().reserve(ns(back), span(max_wait)).is_ok());
+            prop_assert!(crowd.limiter.clone().reserve(0, ns(back), span(max_wait)).is_ok());
         }
     }
 
@@ -211,9 +211,9 @@ proptest! {
                 1 | 2 => crowd.leave(n as usize),
                 _ => { let _ = crowd.ask(4 * n); }
             }
-            if let Err(Rejected { retry_at: Some(at) }) = crowd.limiter.clone().try_acquire(ns(crowd.now)) {
+            if let Err(Rejected { retry_at: Some(at) }) = crowd.limiter.clone().try_acquire(0, ns(crowd.now)) {
                 prop_assert!(at > ns(crowd.now));
-                prop_assert_eq!(crowd.limiter.clone().try_acquire(at), Ok(()));
+                prop_assert_eq!(crowd.limiter.clone().try_acquire(0, at), Ok(()));
             }
         }
     }
@@ -243,31 +243,34 @@ proptest! {
         while crowd.waiting.len() < 20 && crowd.ask(waits).is_ok() {}
         // Calls that were let in at once stay, so they are made before, too.
         for _ in 0..crowd.went.iter().filter(|&&t| t == crowd.now).count() {
-            let _ = before.try_acquire(ns(crowd.now));
+            let _ = before.try_acquire(0, ns(crowd.now));
         }
         while !crowd.waiting.is_empty() {
             crowd.leave(7);
         }
         for later in (0..60).map(|d| ns(crowd.now + d)) {
-            prop_assert_eq!(crowd.limiter.try_acquire(later).is_ok(), before.try_acquire(later).is_ok());
+            prop_assert_eq!(crowd.limiter.try_acquire(0, later).is_ok(), before.try_acquire(0, later).is_ok());
         }
     }
 }
 
 #[test]
 fn a_fixed_window_begins_at_a_multiple_of_its_length() {
-    let mut limiter = RateLimiter::new(&RateAlgorithm::FixedWindow {
-        limit: 2,
-        window: span(10),
-    });
-    assert_eq!([9, 9].map(|t| limiter.try_acquire(ns(t))), [Ok(()); 2]);
-    assert_eq!(limiter.try_acquire(ns(9)), until(10));
-    assert_eq!([10, 13].map(|t| limiter.try_acquire(ns(t))), [Ok(()); 2]);
-    assert_eq!(limiter.try_acquire(ns(14)), until(20));
-    assert_eq!(limiter.reserve(ns(14), span(6)), Ok(ns(20)));
-    assert_eq!(limiter.reserve(ns(14), span(6)), Ok(ns(20)));
+    let mut limiter = RateLimiter::new(
+        &RateAlgorithm::FixedWindow {
+            limit: 2,
+            window: span(10),
+        },
+        1,
+    );
+    assert_eq!([9, 9].map(|t| limiter.try_acquire(0, ns(t))), [Ok(()); 2]);
+    assert_eq!(limiter.try_acquire(0, ns(9)), until(10));
+    assert_eq!([10, 13].map(|t| limiter.try_acquire(0, ns(t))), [Ok(()); 2]);
+    assert_eq!(limiter.try_acquire(0, ns(14)), until(20));
+    assert_eq!(limiter.reserve(0, ns(14), span(6)), Ok(ns(20)));
+    assert_eq!(limiter.reserve(0, ns(14), span(6)), Ok(ns(20)));
     assert_eq!(
-        limiter.reserve(ns(14), span(6)),
+        limiter.reserve(0, ns(14), span(6)),
         Err(Rejected {
             retry_at: Some(ns(24))
         })
@@ -276,28 +279,34 @@ fn a_fixed_window_begins_at_a_multiple_of_its_length() {
 
 #[test]
 fn a_place_in_a_window_that_was_given_back_is_there_until_the_window_ends() {
-    let mut limiter = RateLimiter::new(&RateAlgorithm::FixedWindow {
-        limit: 1,
-        window: span(10),
-    });
-    let turns = [0; 3].map(|t| limiter.reserve(ns(t), span(99)).map(Instant::as_nanos));
+    let mut limiter = RateLimiter::new(
+        &RateAlgorithm::FixedWindow {
+            limit: 1,
+            window: span(10),
+        },
+        1,
+    );
+    let turns = [0; 3].map(|t| limiter.reserve(0, ns(t), span(99)).map(Instant::as_nanos));
     assert_eq!(turns, [Ok(0), Ok(10), Ok(20)]);
-    limiter.give_back(ns(10));
-    assert_eq!(limiter.try_acquire(ns(5)), until(10));
-    assert_eq!(limiter.try_acquire(ns(17)), Ok(()));
-    assert_eq!(limiter.try_acquire(ns(18)), until(30));
+    limiter.give_back(0, ns(10));
+    assert_eq!(limiter.try_acquire(0, ns(5)), until(10));
+    assert_eq!(limiter.try_acquire(0, ns(17)), Ok(()));
+    assert_eq!(limiter.try_acquire(0, ns(18)), until(30));
 }
 
 #[test]
 fn a_sliding_log_looks_back_from_every_call() {
-    let mut limiter = RateLimiter::new(&RateAlgorithm::SlidingLog {
-        limit: 2,
-        window: span(10),
-    });
-    assert_eq!([3, 9].map(|t| limiter.try_acquire(ns(t))), [Ok(()); 2]);
-    assert_eq!(limiter.try_acquire(ns(12)), until(13));
-    assert_eq!(limiter.try_acquire(ns(13)), Ok(()));
-    assert_eq!(limiter.try_acquire(ns(13)), until(19));
+    let mut limiter = RateLimiter::new(
+        &RateAlgorithm::SlidingLog {
+            limit: 2,
+            window: span(10),
+        },
+        1,
+    );
+    assert_eq!([3, 9].map(|t| limiter.try_acquire(0, ns(t))), [Ok(()); 2]);
+    assert_eq!(limiter.try_acquire(0, ns(12)), until(13));
+    assert_eq!(limiter.try_acquire(0, ns(13)), Ok(()));
+    assert_eq!(limiter.try_acquire(0, ns(13)), until(19));
 }
 
 /// Cloudflare's own example: 42 calls in the minute before, 18 so far in a minute of which a quarter
@@ -305,16 +314,19 @@ fn a_sliding_log_looks_back_from_every_call() {
 #[test]
 fn a_sliding_counter_weighs_the_window_before() {
     let admitted = |limit| {
-        let mut limiter = RateLimiter::new(&RateAlgorithm::SlidingCounter {
-            limit,
-            window: Duration::from_secs(60),
-        });
+        let mut limiter = RateLimiter::new(
+            &RateAlgorithm::SlidingCounter {
+                limit,
+                window: Duration::from_secs(60),
+            },
+            1,
+        );
         for _ in 0..42 {
-            assert_eq!(limiter.try_acquire(ns(0)), Ok(()));
+            assert_eq!(limiter.try_acquire(0, ns(0)), Ok(()));
         }
         let quarter = Instant::ZERO + Duration::from_secs(75);
         (0..30)
-            .filter(|_| limiter.try_acquire(quarter).is_ok())
+            .filter(|_| limiter.try_acquire(0, quarter).is_ok())
             .count()
     };
     assert_eq!(admitted(50), 19);
@@ -323,11 +335,14 @@ fn a_sliding_counter_weighs_the_window_before() {
 
 #[test]
 fn a_leaky_bucket_sends_its_queue_out_one_by_one() {
-    let mut limiter = RateLimiter::new(&RateAlgorithm::LeakyBucket {
-        rate: rate(10),
-        capacity: 2,
-    });
-    let mut ask = |t| limiter.reserve(ns(t), Duration::MAX);
+    let mut limiter = RateLimiter::new(
+        &RateAlgorithm::LeakyBucket {
+            rate: rate(10),
+            capacity: 2,
+        },
+        1,
+    );
+    let mut ask = |t| limiter.reserve(0, ns(t), Duration::MAX);
     assert_eq!(
         [ask(0), ask(0), ask(0)],
         [Ok(ns(0)), Ok(ns(10)), Ok(ns(20))]
@@ -350,22 +365,25 @@ fn a_leaky_bucket_sends_its_queue_out_one_by_one() {
 
 #[test]
 fn a_turn_that_was_given_back_goes_to_the_next_one() {
-    let mut limiter = RateLimiter::new(&RateAlgorithm::Gcra {
-        rate: rate(10),
-        burst: 1,
-    });
+    let mut limiter = RateLimiter::new(
+        &RateAlgorithm::Gcra {
+            rate: rate(10),
+            burst: 1,
+        },
+        1,
+    );
     for turn in [0, 10, 20, 30] {
-        assert_eq!(limiter.reserve(ns(0), span(99)), Ok(ns(turn)));
+        assert_eq!(limiter.reserve(0, ns(0), span(99)), Ok(ns(turn)));
     }
-    limiter.give_back(ns(10));
-    assert_eq!(limiter.reserve(ns(5), span(99)), Ok(ns(10)));
+    limiter.give_back(0, ns(10));
+    assert_eq!(limiter.reserve(0, ns(5), span(99)), Ok(ns(10)));
     // No call asks for this slot in time, and later ones have their own: it is lost.
-    limiter.give_back(ns(20));
-    assert_eq!(limiter.try_acquire(ns(21)), until(40));
+    limiter.give_back(0, ns(20));
+    assert_eq!(limiter.try_acquire(0, ns(21)), until(40));
     // The last slot is free again, as if it had never been taken.
-    limiter.give_back(ns(30));
-    assert_eq!(limiter.try_acquire(ns(25)), until(30));
-    assert_eq!(limiter.try_acquire(ns(30)), Ok(()));
+    limiter.give_back(0, ns(30));
+    assert_eq!(limiter.try_acquire(0, ns(25)), until(30));
+    assert_eq!(limiter.try_acquire(0, ns(30)), Ok(()));
 }
 
 #[test]
@@ -374,7 +392,7 @@ fn each_key_has_its_own_bound() {
         limit: 1,
         window: span(10),
     };
-    let mut limiter = KeyedRateLimiter::new(&algorithm, 1_000_000);
+    let mut limiter = RateLimiter::new(&algorithm, 1_000_000);
     for key in [0, 1, 63, 64, 999_999] {
         assert_eq!(limiter.try_acquire(key, ns(0)), Ok(()));
         assert_eq!(limiter.try_acquire(key, ns(0)), until(10));
@@ -442,7 +460,7 @@ fn numbers_out_of_range_do_no_harm() {
             period: none,
         },
     ] {
-        let mut limiter = KeyedRateLimiter::new(&algorithm, 0);
+        let mut limiter = RateLimiter::new(&algorithm, 0);
         for t in [0, 0, 1, u64::MAX / 2, u64::MAX - 1, u64::MAX - 1] {
             for max_wait in [none, long] {
                 if let Ok(turn) = limiter.reserve(7, ns(t), max_wait) {

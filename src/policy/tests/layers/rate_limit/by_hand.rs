@@ -106,13 +106,13 @@ proptest! {
         algorithm in algorithms(),
         steps in prop::collection::vec((0u64..12, 0u64..70), 1..60),
     ) {
-        let mut limiter = RateLimiter::new(&algorithm);
+        let mut limiter = RateLimiter::new(&algorithm, 1);
         let (mut now, mut calls) = (0, Vec::new());
         for (pause, max_wait) in steps {
             // Mostly without a pause and without patience, as under load.
             now += pause.saturating_sub(6);
             let max_wait = max_wait.saturating_sub(30);
-            let quick = limiter.reserve(Instant::from_nanos(now), Duration::from_nanos(max_wait));
+            let quick = limiter.reserve(0, Instant::from_nanos(now), Duration::from_nanos(max_wait));
             let slow = by_hand(algorithm, &calls, now, max_wait);
             let quick = quick
                 .map(Instant::as_nanos)
