@@ -1,5 +1,5 @@
 //! Distributed protocols as state machines without I/O: messages, timer events and completed log writes are inputs;
-//! messages, timers and log records are outputs.
+//! messages, timers and log records are outputs. This crate is not for users, and may change with any version.
 //!
 //! The host carries the messages, keeps the log and runs the timers, so that the same state machine serves a live
 //! process and a simulation. Each protocol consists of one state machine per role, and a checker. The checker is told
@@ -19,19 +19,9 @@
 pub mod broker;
 pub mod deploy;
 pub mod discovery;
-/// Shared with the simulator, and not part of the stable interface.
-#[doc(hidden)]
 pub mod ordered_map;
 pub mod replication;
 pub mod saga;
 pub mod tcc;
 pub mod transaction;
 pub mod two_phase_commit;
-
-pub use broker::backlog::{MessageWait, OpenMessage, sample_backlog};
-pub use broker::coordinator::{Coordinator, GroupConfig, GroupEvent, GroupProtocol};
-pub use broker::hosted::{
-    Position, cancel, expire, forget_deliveries, lose_unwritten, renew, truncate, uncommitted,
-};
-pub use broker::recovery::{replay, set_stopped};
-pub use discovery::gossip::alive_since;

@@ -5,7 +5,6 @@ use super::{Message, ServiceDiscovery, TimerKind, purpose};
 use crate::core::{Address, Core, InstanceId, Reach, SlotId};
 use clock::Instant;
 use engine::Keyed;
-use protocol::alive_since;
 use protocol::discovery::{Gossip, GossipAction, GossipConfig, GossipTimer};
 
 /// One member of the group of a service.
@@ -203,7 +202,7 @@ impl ServiceDiscovery {
         let alive = member
             .machine
             .iter()
-            .flat_map(|it| alive_since(it).chain([(number - first, core.now)]));
+            .flat_map(|it| it.alive_since().chain([(number - first, core.now)]));
         // The other members of the group are only callers.
         for (local, since) in alive.filter(|it| (it.0 as usize) < view.known.len()) {
             let other = &self.members[(first + local) as usize];

@@ -11,8 +11,8 @@ use clock::{Duration, Instant};
 use engine::{Bits, Keyed};
 use model::Eureka;
 use protocol::discovery::{
-    LeaseAction, LeaseHolder, Registry, RegistryConfig, Subscriber, SubscriberAction,
-    SubscriberConfig, SubscriberTimer, Terms,
+    LeaseAction, LeaseConfig, LeaseHolder, Registry, RegistryConfig, Subscriber, SubscriberAction,
+    SubscriberConfig, SubscriberTimer,
 };
 
 /// The state of one registry.
@@ -46,7 +46,7 @@ pub(super) struct LeaseClient {
     /// For its draws.
     pub(super) number: u64,
     pub(super) host: u32,
-    pub(super) terms: Terms,
+    pub(super) terms: LeaseConfig,
     pub(super) machine: LeaseHolder,
 }
 
@@ -339,7 +339,7 @@ impl ServiceDiscovery {
             registry, cache, ..
         } = &mut self.hosts[host as usize];
         let registry = registry.as_ref()?;
-        if !registry.speaks(core.now) {
+        if !registry.serves_list(core.now) {
             return None;
         }
         let mut list = listing(core, service, |_| false);

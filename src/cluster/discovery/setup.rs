@@ -15,7 +15,8 @@ use engine::stream_key;
 use model::{Discovery, Gossip, Lease, Model, ServiceId};
 use model::{balancer_options, discovery_preset, eureka, phantom_clients};
 use protocol::discovery::{
-    GossipConfig, HealthCheckConfig, HealthChecker, LeaseHolder, RegistryConfig, Subscriber, Terms,
+    GossipConfig, HealthCheckConfig, HealthChecker, LeaseConfig, LeaseHolder, RegistryConfig,
+    Subscriber,
 };
 
 /// How long a registry that starts empty serves no list, in heartbeats: five minutes in Eureka, whose heartbeat
@@ -169,7 +170,7 @@ impl ServiceDiscovery {
         for host in &mut self.hosts[hosts.0 as usize..][..hosts.1 as usize] {
             host.spring = eureka.map(|eureka| (eureka, phantom_clients(model, lease.registry)));
         }
-        let terms = Terms {
+        let terms = LeaseConfig {
             heartbeat: lease.heartbeat,
             expiry: lease.expiry,
         };

@@ -5,7 +5,6 @@ use super::{Body, Packet, Queues, Timer};
 use crate::core::{Address, Core, SlotId};
 use clock::{Duration, Instant};
 use protocol::broker::{Action, Broker, Consumer, Group};
-use protocol::{cancel, expire, renew};
 use std::collections::VecDeque;
 
 /// A queue, and one of its brokers.
@@ -109,7 +108,7 @@ impl Queues {
         match (self.connection(at, id).told, wanted) {
             (State::Open, State::Open) if was_silent => {
                 self.for_groups(core, at, id, |machine, group, consumer, out| {
-                    renew(machine, now, group, consumer, out)
+                    machine.renew(now, group, consumer, out)
                 });
             }
             (State::Closed, State::Closing) | (_, State::Closed) => {}
@@ -131,7 +130,7 @@ impl Queues {
                 set_timer(core, now + settings.heartbeat_timeout, at, id);
                 if settings.is_pulled {
                     self.for_groups(core, at, id, |machine, group, consumer, _| {
-                        cancel(machine, group, consumer)
+                        machine.cancel(group, consumer)
                     });
                 }
             }
@@ -141,7 +140,7 @@ impl Queues {
                     .closing
                     .retain(|other| *other != id);
                 self.for_groups(core, at, id, |machine, group, consumer, out| {
-                    expire(machine, now, group, consumer, out)
+                    machine.expel(now, group, consumer, out)
                 });
             }
             Some(_) => {}
@@ -165,20 +164,20 @@ impl Queues {
         match state {
             State::Open => self.for_groups(core, at, id, |machine, group, consumer, out| {
                 if was_closing {
-                    renew(machine, now, group, consumer, out);
+                    machine.renew(now, group, consumer, out);
                 }
                 machine.connect(now, group, consumer, out);
             }),
             State::Closing => {
                 closing.push(id);
                 self.for_groups(core, at, id, |machine, group, consumer, _| {
-                    cancel(machine, group, consumer)
+                    machine.cancel(group, consumer)
                 });
                 self.leave_if_finished(core, at, id);
             }
             State::Closed => {
                 self.for_groups(core, at, id, |machine, group, consumer, _| {
-                    cancel(machine, group, consumer)
+                    machine.cancel(group, consumer)
                 });
                 self.receive_last_answers(core, at, id);
                 if was_closing {

@@ -9,8 +9,7 @@ use super::setup::reach;
 use super::{Queues, Work};
 use crate::core::{Core, Reach, SlotId};
 use clock::{Duration, Instant};
-use protocol::Position;
-use protocol::broker::Consumer;
+use protocol::broker::{Consumer, Position};
 use std::collections::VecDeque;
 
 /// The fetches of one consumer.

@@ -8,8 +8,7 @@ use super::{Queues, Timer, Work};
 use crate::core::{Address, Core, Reach, SlotId};
 use clock::Instant;
 use engine::{Bits, Keyed};
-use protocol::broker::Group;
-use protocol::{Coordinator, GroupEvent};
+use protocol::broker::{Coordinator, Group, GroupEvent};
 
 impl Queues {
     /// Creates the consumers of a queue. Those that run have formed their groups at a random time before the run.

@@ -6,8 +6,7 @@ use super::fetch::Fetcher;
 use super::{Delivery, Queues, Timer, Work};
 use crate::core::{Core, SlotId};
 use clock::Instant;
-use protocol::Position;
-use protocol::broker::{Action, Group, Receipt};
+use protocol::broker::{Action, Group, Position, Receipt};
 use std::collections::VecDeque;
 
 /// A failure sends the rest of its batch back. If that is more than this, the consumer goes on with single messages, and

@@ -5,7 +5,7 @@ use super::events::Job;
 use crate::cause::{ChainId, Detail};
 use crate::core::{Core, Sampled, Snapshot, Subject, TaskId};
 use clock::Instant;
-use protocol::{MessageWait, OpenMessage, sample_backlog};
+use protocol::broker::{MessageWait, OpenMessage};
 
 impl Queues {
     pub(crate) fn sample_messages(&self, core: &mut Core, snapshot: &Snapshot) {
@@ -21,7 +21,7 @@ impl Queues {
             for host in &hosted.brokers {
                 let open = host.machine.depth() as usize * hosted.groups.len();
                 let (skipped, stride) = snapshot.selection(open);
-                for open in sample_backlog(&host.machine, skipped, stride) {
+                for open in host.machine.sample_backlog(skipped, stride) {
                     let record = self.ledger.get(open.message);
                     let Some(record) = record.filter(|record| !record.is_done(open.group.0)) else {
                         continue;

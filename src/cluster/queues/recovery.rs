@@ -6,7 +6,7 @@ use super::{Queues, Work};
 use crate::core::{Core, OrderId, SlotId, StepId};
 use crate::stations::Station;
 use clock::Instant;
-use protocol::{forget_deliveries, lose_unwritten};
+use protocol::broker::Broker;
 
 impl Station for Queues {
     /// All running instances take part from the start, in groups that were formed long before: no partition
@@ -144,11 +144,11 @@ impl Queues {
             core.cancel_timer(timer);
         }
         if !polls {
-            forget_deliveries(&mut host.machine);
+            host.machine.forget_deliveries();
         }
         if host.replicas.is_none() {
             host.disk_timer = None;
-            self.with_broker(core, queue, broker, lose_unwritten);
+            self.with_broker(core, queue, broker, Broker::lose_unwritten);
         }
     }
 

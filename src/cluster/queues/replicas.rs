@@ -11,7 +11,6 @@ use clock::{Duration, Instant};
 use engine::{Bits, Keyed};
 use model::{Acks, QueueSettings};
 use protocol::broker::{Message, Publish};
-use protocol::truncate;
 use std::collections::VecDeque;
 
 /// Kafka's controller looks for expired sessions so many times per session (`QuorumController` in 4.3.1).
@@ -369,7 +368,7 @@ impl Queues {
         if let Some(since) = behind_since {
             let mut lost = 0;
             self.with_broker(core, queue, broker, |machine, out| {
-                lost = truncate(machine, since, out)
+                lost = machine.truncate(since, out)
             });
             self.queues[queue as usize].truncated += lost;
         }

@@ -3,7 +3,6 @@
 
 use super::Queues;
 use crate::core::{Core, QueueControl};
-use protocol::{replay, set_stopped};
 
 impl Queues {
     /// An instruction for a queue, from a deployment or configuration push, or from its rollback.
@@ -27,7 +26,8 @@ impl Queues {
             // New messages are still accepted, and delivered ones can still be acknowledged.
             QueueControl::Stop(groups) => {
                 for host in &mut hosted.brokers {
-                    set_stopped(&mut host.machine, &mut host.checker, groups, true);
+                    host.machine.set_stopped(groups, true);
+                    host.checker.set_stopped(groups, true);
                 }
             }
             // Logs keep processed messages only for queues that a rollback of the model replays.
@@ -54,13 +54,14 @@ impl Queues {
             self.is_rolling_back = true;
             let rewound = if has_log { groups } else { 0 };
             self.with_broker(core, queue, broker, |machine, out| {
-                replay(machine, now, from, rewound, out)
+                machine.replay(now, from, rewound, out)
             });
             self.is_rolling_back = false;
             let host = &mut self.queues[queue as usize].brokers[broker as usize];
-            set_stopped(&mut host.machine, &mut host.checker, groups, false);
+            host.machine.set_stopped(groups, false);
+            host.checker.set_stopped(groups, false);
             self.with_broker(core, queue, broker, |machine, out| {
-                replay(machine, now, from, 0, out)
+                machine.replay(now, from, 0, out)
             });
             self.wake_clients(queue);
         }

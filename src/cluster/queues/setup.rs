@@ -9,9 +9,11 @@ use engine::random::mix;
 use engine::{Bits, Keyed, Sampler, stream_key};
 use model::{MessageQueue, Model, RebalanceProtocol, WhenFull};
 use model::{QueueSettings, queue_settings};
-use protocol::broker::{self, Backoff, Broker, Checker, Config, Deduplicator, Sharing};
+use protocol::broker::{
+    self, Backoff, Broker, Checker, Config, Coordinator, Deduplicator, GroupConfig, GroupProtocol,
+    Sharing,
+};
 use protocol::ordered_map::OrderedMap;
-use protocol::{Coordinator, GroupConfig, GroupProtocol, uncommitted};
 use std::collections::BTreeMap;
 use std::ops::Range;
 
@@ -126,7 +128,7 @@ impl HostedQueue {
             Some(instance.service as usize) == queue.broker && !instance.is_standby
         });
         let homes = Vec::from_iter(homes.map(|(id, _)| id));
-        let (options, settings) = (options(model, queue), queue_settings(model, queue));
+        let settings = queue_settings(model, queue);
         let settings = QueueSettings {
             is_pulled: settings.is_pulled || queue.weight.is_some(),
             ..settings
@@ -148,15 +150,10 @@ impl HostedQueue {
         let brokers = (0..count).map(|broker| {
             let numbers = (broker..partitions).step_by(count as usize);
             let share = (broker..queue.partitions).step_by(count as usize).count() as u64;
-            let mut config = config(queue, retain, share);
+            let mut config = config(model, queue, retain, share);
             let machine = Broker::new(config.clone(), numbers);
             let Ok(machine) = machine else {
                 unreachable!("a model has no group, prefetch or delivery of 0");
-            };
-            let machine = machine.with_options(options);
-            let machine = match queue.sharing {
-                model::Sharing::Exclusive { session, .. } => machine.with_session(session),
-                model::Sharing::Competing => machine,
             };
             if settings.replicas.unclean_election {
                 // The checker then allows for dropped messages.
@@ -174,7 +171,7 @@ impl HostedQueue {
             BrokerHost {
                 replicas,
                 machine,
-                checker: Checker::new(config).with_options(options),
+                checker: Checker::new(config),
                 instance: homes.get(broker as usize).copied(),
                 is_up: true,
                 connections: BTreeMap::new(),
@@ -285,11 +282,9 @@ impl HostedQueue {
 
     /// The number of messages that a group has passed in a partition since its last commit.
     pub(super) fn uncommitted(&self, group: broker::Group, partition: u32) -> u64 {
-        uncommitted(
-            &self.brokers[self.broker_of(partition) as usize].machine,
-            group,
-            partition,
-        )
+        self.brokers[self.broker_of(partition) as usize]
+            .machine
+            .uncommitted(group, partition)
     }
 
     pub(super) fn is_poison(&self, key: u64) -> bool {
@@ -359,8 +354,16 @@ fn min_failure(queue: &MessageQueue) -> Duration {
 }
 
 /// The configuration of a broker with this many of the partitions.
-fn config(queue: &MessageQueue, retain: bool, share: u64) -> Config {
+fn config(model: &Model, queue: &MessageQueue, retain: bool, share: u64) -> Config {
     let all = u64::from(queue.partitions);
+    let (sharing, initial_delay, session) = match queue.sharing {
+        model::Sharing::Competing => (Sharing::Competing, Duration::ZERO, Duration::ZERO),
+        model::Sharing::Exclusive { rebalance, session } => {
+            (Sharing::Exclusive { rebalance }, rebalance, session)
+        }
+    };
+    let purge_at = model.queue_options(queue).purge_at;
+    let poll_interval = model.poll_interval(queue).filter(|_| !queue.polls);
     Config {
         groups: queue.consumers.len() as u32,
         // Rounded up, so that all brokers together have room for the queue's capacity.
@@ -373,10 +376,7 @@ fn config(queue: &MessageQueue, retain: bool, share: u64) -> Config {
             WhenFull::Block => broker::WhenFull::Block,
             WhenFull::DropOldest => broker::WhenFull::DropOldest,
         },
-        sharing: match queue.sharing {
-            model::Sharing::Competing => Sharing::Competing,
-            model::Sharing::Exclusive { rebalance, .. } => Sharing::Exclusive { rebalance },
-        },
+        sharing,
         prefetch: queue.prefetch,
         // A poll loop watches its own time.
         ack_timeout: if queue.polls {
@@ -393,32 +393,20 @@ fn config(queue: &MessageQueue, retain: bool, share: u64) -> Config {
         idempotent: queue.producer.idempotent,
         requeue: queue.requeue,
         retain,
+        count_rejected: queue.count_rejected,
+        redeliver_at_timeout: queue.redeliver_at_timeout,
+        polls: queue.polls,
+        expire_after: queue.expire_after,
+        purge_at: purge_at.map(|it| clock::Instant::ZERO + it),
+        protocol: match queue.rebalance_protocol {
+            RebalanceProtocol::Eager => broker::Protocol::Eager,
+            RebalanceProtocol::Cooperative => broker::Protocol::Cooperative,
+        },
+        static_members: queue.static_members,
+        all_partitions: queue.partitions,
+        session,
+        on_request: queue.weight.is_some(),
+        initial_delay,
+        poll_interval: poll_interval.unwrap_or(Duration::ZERO),
     }
-}
-
-fn options(model: &Model, queue: &MessageQueue) -> broker::Options {
-    let mut options = broker::Options::default();
-    options.count_rejected = queue.count_rejected;
-    options.redeliver_at_timeout = queue.redeliver_at_timeout;
-    options.polls = queue.polls;
-    options.expire_after = queue.expire_after;
-    options.purge_at = model
-        .queue_options(queue)
-        .purge_at
-        .map(|it| clock::Instant::ZERO + it);
-    options.protocol = match queue.rebalance_protocol {
-        RebalanceProtocol::Eager => broker::Protocol::Eager,
-        RebalanceProtocol::Cooperative => broker::Protocol::Cooperative,
-    };
-    options.static_members = queue.static_members;
-    options.all_partitions = queue.partitions;
-    options.on_request = queue.weight.is_some();
-    options.poll_interval = model
-        .poll_interval(queue)
-        .filter(|_| !queue.polls)
-        .unwrap_or(Duration::ZERO);
-    if let model::Sharing::Exclusive { rebalance, .. } = queue.sharing {
-        options.initial_delay = rebalance;
-    }
-    options
 }

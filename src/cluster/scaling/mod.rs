@@ -330,7 +330,7 @@ impl Autoscaler {
                         .min(f64::from(target.max_instances) * target.per_instance),
                 },
             };
-            load.desired_for(before, target.per_instance, self.tolerance)
+            load.desired(before, target.per_instance, self.tolerance)
         });
         if let Some(desired) = desired.max() {
             let after = self.stabilizer.stabilize(core.now, before, desired);

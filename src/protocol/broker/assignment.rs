@@ -16,8 +16,6 @@ pub(super) struct Assignment {
     /// Members that are gone but still count, with the ends of their sessions.
     sessions: BTreeMap<Consumer, Instant>,
     rebalance_ends: Option<Instant>,
-    /// The number of the first delivery since the current round of a rebalance began.
-    pub(super) first_delivery: u64,
 }
 
 impl Assignment {
@@ -27,7 +25,6 @@ impl Assignment {
             owners: partitions.map(|partition| (partition, None)).collect(),
             sessions: BTreeMap::new(),
             rebalance_ends: None,
-            first_delivery: 0,
         }
     }
 
@@ -64,8 +61,8 @@ impl Assignment {
     }
 
     /// Begins a round of a rebalance, which lasts at least until `ends`.
-    pub(super) fn begin_round(&mut self, ends: Instant, first_delivery: u64) {
-        (self.rebalance_ends, self.first_delivery) = (Some(ends), first_delivery);
+    pub(super) fn begin_round(&mut self, ends: Instant) {
+        self.rebalance_ends = Some(ends);
     }
 
     /// The earliest end of the rebalance; `None` if there is none.

@@ -41,28 +41,30 @@ pub enum MessageWait {
     Room,
 }
 
-/// Every `stride`-th open message of a broker, after the first `skipped` ones.
-pub fn sample_backlog(broker: &Broker, skipped: usize, stride: usize) -> Vec<OpenMessage> {
-    let open = broker.partitions.iter().flat_map(|partition| {
-        let cursors = partition.cursors.iter().enumerate();
-        cursors.flat_map(move |(group, cursor)| {
-            let begun = (cursor.in_flight.keys().chain(&cursor.delayed)).chain(&cursor.ready);
-            (begun.copied().chain(cursor.next..partition.log.end()))
-                .map(move |offset| (partition, group, offset))
-        })
-    });
-    let sampled = open.skip(skipped).step_by(stride);
-    let sampled = sampled.filter_map(|(partition, group, offset)| {
-        let entry = partition.log.get(offset).filter(|entry| !entry.dropped)?;
-        Some(OpenMessage {
-            message: entry.message,
-            place: partition.place(offset),
-            group: Group(group as u32),
-            published: entry.published,
-            wait: wait(broker, partition, group, offset),
-        })
-    });
-    sampled.collect()
+impl Broker {
+    /// Every `stride`-th open message, after the first `skipped` ones.
+    pub fn sample_backlog(&self, skipped: usize, stride: usize) -> Vec<OpenMessage> {
+        let open = self.partitions.iter().flat_map(|partition| {
+            let cursors = partition.cursors.iter().enumerate();
+            cursors.flat_map(move |(group, cursor)| {
+                let begun = (cursor.in_flight.keys().chain(&cursor.delayed)).chain(&cursor.ready);
+                (begun.copied().chain(cursor.next..partition.log.end()))
+                    .map(move |offset| (partition, group, offset))
+            })
+        });
+        let sampled = open.skip(skipped).step_by(stride);
+        let sampled = sampled.filter_map(|(partition, group, offset)| {
+            let entry = partition.log.get(offset).filter(|entry| !entry.dropped)?;
+            Some(OpenMessage {
+                message: entry.message,
+                place: partition.place(offset),
+                group: Group(group as u32),
+                published: entry.published,
+                wait: wait(self, partition, group, offset),
+            })
+        });
+        sampled.collect()
+    }
 }
 
 fn wait(broker: &Broker, partition: &Partition, group: usize, offset: u64) -> MessageWait {
@@ -75,14 +77,14 @@ fn wait(broker: &Broker, partition: &Partition, group: usize, offset: u64) -> Me
         None if cursor.delayed.contains(&offset) => MessageWait::Backoff,
         None if broker.has_stopped(group) => MessageWait::Resumption,
         // The host knows who polls.
-        None if !broker.options.polls
+        None if !broker.config.polls
             && (members.is_empty() || is_ordered && cursor.owner.is_none()) =>
         {
             MessageWait::Consumer
         }
         None if is_ordered && !cursor.delayed.is_empty() => MessageWait::EarlierBackoff,
         None if is_ordered && !cursor.in_flight.is_empty() => MessageWait::EarlierDelivery,
-        None if !broker.options.poll_interval.is_zero() && members.iter().any(has_room) => {
+        None if !broker.config.poll_interval.is_zero() && members.iter().any(has_room) => {
             MessageWait::Poll
         }
         None => MessageWait::Room,

@@ -3,8 +3,8 @@
 //!
 //! The checker shares no code with the broker, and can check any other implementation.
 
-use super::config::{Config, Options, Sharing, WhenFull};
-use super::recovery::{ALL_GROUPS, is_among};
+use super::config::{Config, Sharing, WhenFull};
+use super::recovery::is_among;
 use super::violation::Violation;
 use super::{Action, End, Group, Message, Place, Receipt};
 use crate::ordered_map::OrderedMap;
@@ -15,7 +15,6 @@ use std::collections::BTreeSet;
 #[derive(Clone, Debug)]
 pub struct Checker {
     config: Config,
-    options: Options,
     /// The unsettled messages of each group.
     unsettled: OrderedMap<(Place, Group), Unsettled>,
     /// With exclusive sharing: their offsets, by partition and group.
@@ -23,7 +22,7 @@ pub struct Checker {
     /// With detection of retries: for how many groups each message is unsettled.
     stored: OrderedMap<Message, u32>,
     /// The groups that get no deliveries.
-    pub(super) stopped: u64,
+    stopped: u64,
     counts: Counts,
     violations: Vec<Violation>,
 }
@@ -54,7 +53,6 @@ impl Checker {
     pub fn new(config: Config) -> Self {
         Self {
             config,
-            options: Options::default(),
             unsettled: OrderedMap::new(),
             in_order: OrderedMap::new(),
             stored: OrderedMap::new(),
@@ -62,13 +60,6 @@ impl Checker {
             counts: Counts::default(),
             violations: Vec::new(),
         }
-    }
-
-    /// Sets the options of the broker; to be called before anything else.
-    #[must_use]
-    pub fn with_options(mut self, options: Options) -> Self {
-        self.options = options;
-        self
     }
 
     /// The violations so far.
@@ -81,14 +72,9 @@ impl Checker {
         core::mem::take(&mut self.violations)
     }
 
-    /// The counts so far.
-    pub fn counts(&self) -> Counts {
-        self.counts
-    }
-
-    /// The broker is stopped, or resumed.
-    pub fn stopped(&mut self, stopped: bool) {
-        self.stopped = if stopped { ALL_GROUPS } else { 0 };
+    /// The deliveries to a set of groups are stopped, or resumed.
+    pub fn set_stopped(&mut self, groups: u64, is_stopped: bool) {
+        self.stopped = self.stopped & !groups | if is_stopped { groups } else { 0 };
     }
 
     /// A consumer has processed a message. To be reported before the broker can learn of it.
@@ -195,12 +181,12 @@ impl Checker {
         let counted = self
             .config
             .max_deliveries
-            .filter(|_| self.options.count_rejected && !self.options.polls);
+            .filter(|_| self.config.count_rejected && !self.config.polls);
         if counted.is_some_and(|most| open.deliveries > most) {
             self.violations.push(Violation::TooOften { place, group });
         }
         let in_order = self.in_order.get(&(place.partition, group.0));
-        let before = if self.options.polls {
+        let before = if self.config.polls {
             // A polling consumer may hold earlier messages too.
             in_order
                 .and_then(|open| open.range(..place.offset).next_back())
@@ -256,7 +242,7 @@ impl Checker {
             End::Dropped => {
                 self.counts.dropped += 1;
                 let expires =
-                    self.options.expire_after < Duration::MAX || self.options.purge_at.is_some();
+                    self.config.expire_after < Duration::MAX || self.config.purge_at.is_some();
                 if self.config.when_full != WhenFull::DropOldest && !expires {
                     self.violations.push(Violation::DroppedUnasked { place });
                 }

@@ -28,21 +28,14 @@ pub struct Config {
     pub requeue: bool,
     /// Whether settled messages stay in the log, for [`Broker::replay`](super::Broker::replay).
     pub retain: bool,
-}
-
-/// Further settings of a broker. Unlike [`Config`], whose fields programs may all name, it can get more.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
-pub struct Options {
     /// Whether `max_deliveries` counts deliveries that the consumer rejected, and not only those that timed out
     /// or were lost with it. RabbitMQ's quorum queues do not since 4.3.
     pub count_rejected: bool,
     /// Whether a message is redelivered when its `ack_timeout` has passed since the delivery, however that failed,
     /// and not after `backoff` (the visibility timeout of SQS).
     pub redeliver_at_timeout: bool,
-    /// With exclusive sharing: whether a consumer polls, as Kafka's do. It gets up to `prefetch` messages of its
-    /// partitions at once, processes those of a partition in order, and gets the next ones when it has answered for all
-    /// of them. If that takes longer than `ack_timeout`, it leaves its group, until it connects again.
+    /// With exclusive sharing: whether the host runs consumers that poll, as Kafka's do. They never connect, and read
+    /// through a [`Position`](super::Position), so they may hold several messages of a partition.
     pub polls: bool,
     /// How long after it was appended a message can be delivered (the message TTL of RabbitMQ); [`Duration::MAX`]:
     /// unlimited.
@@ -56,9 +49,9 @@ pub struct Options {
     pub static_members: bool,
     /// With exclusive sharing: the number of partitions of the queue, if other brokers have some of them.
     pub all_partitions: u32,
-    /// With `polls`: the shortest time between two commits of a consumer (Kafka's `auto.commit.interval.ms`); 0: every
-    /// acknowledgement is a commit.
-    pub commit_interval: Duration,
+    /// With exclusive sharing: how long the partitions of a member that has [disconnected](super::Broker::disconnect) stay
+    /// with it, as it may come back. Those of a member that [leaves](super::Broker::leave) move immediately.
+    pub session: Duration,
     /// With competing consumers: whether a message is delivered only by [`Broker::fetch`](super::Broker::fetch).
     pub on_request: bool,
     /// With exclusive sharing: how long the first member of an empty group waits for its partitions, unless it is there at
@@ -70,34 +63,12 @@ pub struct Options {
 
 /// Which partitions stop while the members of a group rebalance.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum Protocol {
-    /// They are assigned in turn, and those that move stop.
-    InTurn,
     /// They are assigned in turn, and all stop.
     Eager,
     /// As few as possible move, and only these stop: members give them up after one round, and others get them after
     /// a second one.
     Cooperative,
-}
-
-impl Default for Options {
-    fn default() -> Self {
-        Self {
-            count_rejected: true,
-            redeliver_at_timeout: false,
-            polls: false,
-            expire_after: Duration::MAX,
-            purge_at: None,
-            protocol: Protocol::InTurn,
-            static_members: false,
-            all_partitions: 0,
-            commit_interval: Duration::ZERO,
-            on_request: false,
-            initial_delay: Duration::ZERO,
-            poll_interval: Duration::ZERO,
-        }
-    }
 }
 
 /// How a group of consumers shares partitions.
@@ -170,6 +141,18 @@ impl Default for Config {
             idempotent: false,
             requeue: true,
             retain: false,
+            count_rejected: true,
+            redeliver_at_timeout: false,
+            polls: false,
+            expire_after: Duration::MAX,
+            purge_at: None,
+            protocol: Protocol::Eager,
+            static_members: false,
+            all_partitions: 0,
+            session: Duration::ZERO,
+            on_request: false,
+            initial_delay: Duration::ZERO,
+            poll_interval: Duration::ZERO,
         }
     }
 }

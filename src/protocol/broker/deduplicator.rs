@@ -44,11 +44,6 @@ impl Deduplicator {
         }
         self.last.contains_key(&message)
     }
-
-    /// Forgets a message that has to be consumed again, because its effect was undone.
-    pub fn forget(&mut self, message: Message) {
-        self.last.remove(&message);
-    }
 }
 
 #[cfg(test)]
@@ -69,8 +64,5 @@ mod tests {
         let mut nothing = Deduplicator::new(Duration::ZERO);
         nothing.consumed(at(1), Message(1));
         assert!(!nothing.knows(at(1), Message(1)));
-        seen.consumed(at(20), Message(3));
-        seen.forget(Message(3));
-        assert!(!seen.knows(at(20), Message(3)));
     }
 }

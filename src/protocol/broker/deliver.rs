@@ -9,13 +9,7 @@ use clock::{Duration, Instant};
 impl Broker {
     /// A consumer has processed a message. Ignored unless it is the message's current delivery.
     pub fn acknowledge(&mut self, now: Instant, receipt: Receipt, out: &mut Vec<Action>) {
-        if !self.has_left(receipt)
-            && let Some(id) = self.end_delivery(receipt)
-        {
-            // During a rebalance, members commit before they give up their partitions.
-            if self.commits_later() && self.cursor(id).owner.is_some() {
-                self.cursor(id).uncommitted.insert(receipt.place.offset);
-            }
+        if let Some(id) = self.end_delivery(receipt) {
             self.settle(id, receipt.place.offset, End::Acknowledged, out);
             self.advance(now, out);
         }
@@ -32,7 +26,7 @@ impl Broker {
         }
     }
 
-    /// With [`Options::on_request`](super::Options::on_request): whether a group has a message to [fetch](Self::fetch).
+    /// With [`Config::on_request`](super::Config::on_request): whether a group has a message to [fetch](Self::fetch).
     pub fn has_message(&mut self, group: Group) -> bool {
         let group = group.0 as usize;
         !self.has_stopped(group) && group < self.members.len() && self.next_in_turn(group).is_some()
@@ -61,11 +55,11 @@ impl Broker {
             .sum()
     }
 
-    /// With [`Options::on_request`](super::Options::on_request): delivers one message, if the group
+    /// With [`Config::on_request`](super::Config::on_request): delivers one message, if the group
     /// [has one](Self::has_message) and the consumer [has room](Self::has_room).
     pub fn fetch(&mut self, now: Instant, group: Group, consumer: Consumer, out: &mut Vec<Action>) {
         self.advance(now, out);
-        if self.options.on_request
+        if self.config.on_request
             && self.config.sharing == Sharing::Competing
             && !self.has_stopped(group.0 as usize)
             && self.has_room(group, consumer)
@@ -93,7 +87,7 @@ impl Broker {
 
     pub(super) fn end_delivery_at(&mut self, id: CursorId, offset: u64) -> Option<Delivery> {
         let delivery = self.cursor(id).in_flight.remove(&offset)?;
-        self.members[id.group].end_delivery(delivery, self.options.polls);
+        self.members[id.group].end_delivery(delivery);
         self.mark_changed(id);
         if let Some(entry) = self.partitions[id.partition].log.get_mut(offset) {
             entry.in_flight -= 1;
@@ -110,7 +104,7 @@ impl Broker {
         failure: Failure,
         out: &mut Vec<Action>,
     ) {
-        if let (Failure::Rejected(_), false) = (failure, self.options.count_rejected) {
+        if let (Failure::Rejected(_), false) = (failure, self.config.count_rejected) {
             *self.cursor(id).uncounted.get_or_default(offset) += 1;
         }
         let cursor = self.cursor(id);
@@ -125,10 +119,10 @@ impl Broker {
         }
         let delay = match failure {
             Failure::Lost => Duration::ZERO,
-            Failure::Rejected(delivery) if self.options.redeliver_at_timeout => {
+            Failure::Rejected(delivery) if self.config.redeliver_at_timeout => {
                 delivery.deadline.since(now)
             }
-            Failure::TimedOut if self.options.redeliver_at_timeout => Duration::ZERO,
+            Failure::TimedOut if self.config.redeliver_at_timeout => Duration::ZERO,
             _ => self.config.backoff.after(deliveries.max(1)),
         };
         if delay.is_zero() {
@@ -180,30 +174,25 @@ impl Broker {
         self.expire(now, out);
         if self.next_poll < now {
             // An empty queue has no timer for its polls.
-            let interval = self.options.poll_interval.as_nanos();
+            let interval = self.config.poll_interval.as_nanos();
             let polls = now.as_nanos().div_ceil(interval);
             self.next_poll = Instant::ZERO + Duration::from_nanos(polls.saturating_mul(interval));
         }
-        let awaits_poll = !self.options.poll_interval.is_zero();
+        let awaits_poll = !self.config.poll_interval.is_zero();
         self.deliver_all(now, awaits_poll, out);
     }
 
-    /// Makes the commits that are due, and unless deliveries are `held`, gives each consumer as much as it has room for.
+    /// Unless deliveries are `held`, gives each consumer as much as it has room for.
     #[inline]
     pub(super) fn deliver_all(&mut self, now: Instant, held: bool, out: &mut Vec<Action>) {
         for group in 0..self.members.len() {
-            self.auto_commit(now, group, out);
             match self.config.sharing {
                 _ if held || self.has_stopped(group) => {}
-                Sharing::Competing if self.options.on_request => {}
+                Sharing::Competing if self.config.on_request => {}
                 Sharing::Competing => self.forward_competing(now, group, out),
                 Sharing::Exclusive { .. } => {
                     let mut changed = core::mem::take(&mut self.members[group].changed);
-                    if self.options.polls {
-                        self.forward_polls(now, group, &mut changed, out);
-                    } else {
-                        self.forward_in_order(now, group, &mut changed, out);
-                    }
+                    self.forward_in_order(now, group, &mut changed, out);
                     self.members[group].changed = changed;
                     debug_assert!(self.cursors_of(group).all(|id| self.receiver(id).is_none()));
                 }
@@ -238,7 +227,9 @@ impl Broker {
         partitions: &mut [usize],
         out: &mut Vec<Action>,
     ) {
-        self.sort_in_turn(group, partitions);
+        // The turn begins after the partition of the group's last delivery.
+        partitions
+            .sort_unstable_by_key(|partition| partition.wrapping_sub(self.next_partition[group]));
         for &partition in &*partitions {
             let id = CursorId { partition, group };
             if let Some(owner) = self.receiver(id)
@@ -250,20 +241,12 @@ impl Broker {
     }
 
     /// With exclusive sharing: the member that can get a message of a partition now, if it has one.
-    pub(super) fn receiver(&mut self, id: CursorId) -> Option<Consumer> {
+    fn receiver(&mut self, id: CursorId) -> Option<Consumer> {
         let cursor = self.cursor(id);
         let is_idle = cursor.in_flight.is_empty() && cursor.delayed.is_empty();
         let owner = cursor.owner.filter(|_| is_idle)?;
         self.next_message(id)?;
-        let members = &self.members[id.group];
-        let is_polling = !self.options.polls || members.in_flight(owner) == 0;
-        (is_polling && members.is_available(owner)).then_some(owner)
-    }
-
-    /// Sorts the indices of partitions, starting after that of the group's last delivery.
-    pub(super) fn sort_in_turn(&self, group: usize, partitions: &mut [usize]) {
-        partitions
-            .sort_unstable_by_key(|partition| partition.wrapping_sub(self.next_partition[group]));
+        self.members[id.group].is_available(owner).then_some(owner)
     }
 
     /// The first message of a partition that a group can receive.

@@ -4,7 +4,7 @@ use super::machine::{Broker, CursorId};
 use super::{Action, End};
 use clock::{Duration, Instant};
 
-impl super::Options {
+impl super::Config {
     /// When a message expires, if it ever does.
     pub(super) fn expiry(&self, published: Instant) -> Option<Instant> {
         let own = (self.expire_after < Duration::MAX).then(|| published + self.expire_after);
@@ -18,14 +18,14 @@ impl super::Options {
 impl Broker {
     /// A message was appended.
     pub(super) fn schedule_expiry(&mut self, now: Instant, partition: usize, offset: u64) {
-        if let Some(at) = self.options.expiry(now) {
+        if let Some(at) = self.config.expiry(now) {
             self.expiries.push_back((at, partition, offset));
         }
     }
 
     /// Schedules all unsettled messages again, because some were settled before.
     pub(super) fn reschedule_expiries(&mut self) {
-        if self.options.expiry(Instant::ZERO).is_none() {
+        if self.config.expiry(Instant::ZERO).is_none() {
             return;
         }
         let mut expiries = Vec::new();
@@ -33,9 +33,11 @@ impl Broker {
             for offset in partition.log.start()..partition.log.end() {
                 let entry = partition.log.get(offset);
                 let open = entry.filter(|entry| entry.unsettled > 0);
-                expiries.extend(open.and_then(|entry| {
-                    Some((self.options.expiry(entry.published)?, index, offset))
-                }));
+                expiries.extend(
+                    open.and_then(|entry| {
+                        Some((self.config.expiry(entry.published)?, index, offset))
+                    }),
+                );
             }
         }
         expiries.sort_unstable();
@@ -83,7 +85,7 @@ impl Broker {
     pub(super) fn is_expired(&self, now: Instant, partition: usize, offset: u64) -> bool {
         let entry = self.partitions[partition].log.get(offset);
         entry
-            .and_then(|entry| self.options.expiry(entry.published))
+            .and_then(|entry| self.config.expiry(entry.published))
             .is_some_and(|at| at <= now)
     }
 

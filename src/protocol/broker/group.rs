@@ -4,10 +4,9 @@ use super::Consumer;
 use super::assignment::{Assignment, Owners};
 use super::config::Protocol;
 use crate::ordered_map::OrderedMap;
-use clock::{Duration, Instant};
+use clock::Instant;
 use core::ops::Bound::{Excluded, Unbounded};
-use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The position of a group in a partition. A message below `next` is settled for the group unless it is ready,
 /// delayed or in flight.
@@ -25,7 +24,7 @@ pub(super) struct Cursor {
     pub(super) deliveries: OrderedMap<u64, u32>,
     /// How many of these deliveries do not count for `max_deliveries`.
     pub(super) uncounted: OrderedMap<u64, u32>,
-    /// Messages that were acknowledged since the last commit.
+    /// Messages that a consumer that polls has passed since its last commit.
     pub(super) uncommitted: BTreeSet<u64>,
     /// The member that reads the partition, with exclusive sharing; `None` while it is not read.
     pub(super) owner: Option<Consumer>,
@@ -81,19 +80,12 @@ pub(super) struct Members {
     /// The indices of the partitions that may have become deliverable since the last deliveries, with repetitions.
     /// With exclusive sharing, no others are looked at.
     pub(super) changed: Vec<usize>,
-    /// The members that have answered for their last message since commits were last looked at.
-    pub(super) freed: Vec<Consumer>,
-    /// When to look whether a member has to commit. A member that was busy at that time is looked at when it is freed.
-    commits: BinaryHeap<Reverse<(Instant, Consumer)>>,
 }
 
 #[derive(Clone, Debug)]
 struct Member {
     /// The number of its messages in flight.
     in_flight: u32,
-    next_commit: Instant,
-    /// Whether it has had messages since it was last seen without any.
-    was_busy: bool,
     /// The indices of the partitions that were last handed over to it. A rebalance may have stopped some.
     partitions: Vec<usize>,
     /// Whether it takes no more messages.
@@ -109,8 +101,6 @@ impl Members {
             last: None,
             assignment: Assignment::new(partitions),
             changed: Vec::new(),
-            freed: Vec::new(),
-            commits: BinaryHeap::new(),
         }
     }
 
@@ -126,15 +116,12 @@ impl Members {
         self.present.keys().copied()
     }
 
-    pub(super) fn join(&mut self, consumer: Consumer, next_commit: Instant) {
+    pub(super) fn join(&mut self, consumer: Consumer) {
         let member = Member {
             in_flight: 0,
-            next_commit,
-            was_busy: false,
             partitions: Vec::new(),
             is_cancelled: false,
         };
-        self.commits.push(Reverse((next_commit, consumer)));
         self.present.insert(consumer, member);
         self.available.insert(consumer);
     }
@@ -169,7 +156,6 @@ impl Members {
             member.in_flight = 0;
         }
         self.available = self.iter().collect();
-        self.freed = self.iter().collect();
         self.last = None;
     }
 
@@ -193,11 +179,6 @@ impl Members {
         }
     }
 
-    /// The indices of the partitions that a member may be reading, in order.
-    pub(super) fn partitions_of(&self, consumer: Consumer) -> &[usize] {
-        (self.present.get(&consumer)).map_or(&[], |member| &member.partitions)
-    }
-
     /// The number of messages that a member has in flight.
     pub(super) fn in_flight(&self, consumer: Consumer) -> u32 {
         self.present
@@ -214,25 +195,20 @@ impl Members {
         self.last = Some(consumer);
         if let Some(member) = self.present.get_mut(&consumer) {
             member.in_flight += 1;
-            member.was_busy = true;
             if member.in_flight >= prefetch {
                 self.available.remove(&consumer);
             }
         }
     }
 
-    /// A delivery has ended, acknowledged or not. A member that `polls` takes more only after its last one.
-    pub(super) fn end_delivery(&mut self, delivery: Delivery, polls: bool) {
+    /// A delivery has ended, acknowledged or not.
+    pub(super) fn end_delivery(&mut self, delivery: Delivery) {
         if let Some(consumer) = delivery.consumer
             && let Some(member) = self.present.get_mut(&consumer)
         {
             member.in_flight = member.in_flight.saturating_sub(1);
             let was_full = !member.is_cancelled && self.available.insert(consumer);
-            let is_freed = polls && member.in_flight == 0;
-            if is_freed {
-                self.freed.push(consumer);
-            }
-            if is_freed || was_full && !polls {
+            if was_full {
                 self.changed.extend(&member.partitions);
             }
         }
@@ -241,50 +217,5 @@ impl Members {
     /// The owners of the partitions after a rebalance.
     pub(super) fn next_owners(&self, protocol: Protocol) -> Owners {
         self.assignment.next_owners(self.iter(), protocol)
-    }
-
-    /// The idle members whose commit is due. Their next interval begins.
-    pub(super) fn due_commits(&mut self, now: Instant, interval: Duration) -> Vec<Consumer> {
-        while let Some(&Reverse((at, consumer))) = self.commits.peek()
-            && at < now
-        {
-            self.commits.pop();
-            self.freed.push(consumer);
-        }
-        let mut due = Vec::new();
-        for consumer in self.freed.drain(..) {
-            let member = self.present.get_mut(&consumer);
-            let Some(member) = member.filter(|member| member.in_flight == 0) else {
-                continue;
-            };
-            let was_busy = core::mem::take(&mut member.was_busy);
-            if member.next_commit < now {
-                // A busy member commits with its next poll, which is now. An idle one has polled all the time.
-                let overdue = now.since(member.next_commit).as_nanos();
-                let ago = if was_busy {
-                    0
-                } else {
-                    overdue % interval.as_nanos()
-                };
-                member.next_commit = now + Duration::from_nanos(interval.as_nanos() - ago);
-                self.commits.push(Reverse((member.next_commit, consumer)));
-                due.push(consumer);
-            }
-        }
-        due.sort_unstable();
-        due
-    }
-
-    /// Whether an idle member has committed by now, although no event has recorded it.
-    pub(super) fn has_committed(&self, now: Instant, consumer: Consumer) -> bool {
-        let member = self.present.get(&consumer);
-        member.is_some_and(|member| member.in_flight == 0 && member.next_commit < now)
-    }
-
-    pub(super) fn set_next_commits(&mut self, at: Instant) {
-        for member in self.present.values_mut() {
-            member.next_commit = at;
-        }
-        self.commits = self.iter().map(|member| Reverse((at, member))).collect();
     }
 }

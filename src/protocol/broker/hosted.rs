@@ -1,11 +1,11 @@
-//! A broker as a plain log, for a host that runs the consumers' poll loops or the replicas itself.
+//! A broker as a plain log, for a host that runs the consumers' poll loops itself.
 //!
 //! Such consumers never [connect](Broker::connect), so the broker delivers only what they read.
 
 use super::machine::{Broker, CursorId};
-use super::members::Departure;
-use super::{Action, Consumer, Group, Receipt};
+use super::{Action, Consumer, End, Group, Receipt};
 use clock::Instant;
+use core::mem::take;
 use core::ops::Range;
 
 /// The position of a group in a partition.
@@ -15,19 +15,10 @@ pub struct Position<'a> {
     id: CursorId,
 }
 
-fn cursor_id(broker: &Broker, group: Group, partition: u32) -> CursorId {
-    CursorId {
-        partition: broker
-            .index(partition)
-            .expect("the broker has the partition"),
-        group: group.0 as usize,
-    }
-}
-
 impl<'a> Position<'a> {
     /// The partition must be one of the broker's.
     pub fn new(broker: &'a mut Broker, group: Group, partition: u32) -> Self {
-        let id = cursor_id(broker, group, partition);
+        let id = broker.cursor_id(group, partition);
         Self { broker, id }
     }
 
@@ -91,64 +82,71 @@ impl<'a> Position<'a> {
     }
 }
 
-/// The number of messages that a group has passed in a partition since its last commit.
-pub fn uncommitted(broker: &Broker, group: Group, partition: u32) -> u64 {
-    let id = cursor_id(broker, group, partition);
-    broker.partitions[id.partition].cursors[id.group]
-        .uncommitted
-        .len() as u64
-}
+impl Broker {
+    /// The number of messages that a group has passed in a partition since its last commit.
+    pub fn uncommitted(&self, group: Group, partition: u32) -> u64 {
+        let id = self.cursor_id(group, partition);
+        self.partitions[id.partition].cursors[id.group]
+            .uncommitted
+            .len() as u64
+    }
 
-/// A consumer gets no more messages, and keeps those that it has, as after AMQP's `basic.cancel`.
-pub fn cancel(broker: &mut Broker, group: Group, consumer: Consumer) {
-    broker.members[group.0 as usize].cancel(consumer);
-}
+    /// A polling consumer returns a message that it has not started to process. The delivery does not count.
+    pub fn release(&mut self, now: Instant, receipt: Receipt, out: &mut Vec<Action>) {
+        let Some(id) = self.end_delivery(receipt) else {
+            return;
+        };
+        let offset = receipt.place.offset;
+        let cursor = self.cursor(id);
+        if let Some(deliveries) = cursor.deliveries.get_mut(&offset) {
+            *deliveries -= 1;
+        }
+        if self.is_expired(now, id.partition, offset) {
+            self.settle(id, offset, End::Dropped, out);
+        } else {
+            self.cursor(id).ready.insert(offset);
+        }
+        self.advance(now, out);
+    }
 
-/// Takes [`cancel`] back.
-pub fn renew(
-    broker: &mut Broker,
-    now: Instant,
-    group: Group,
-    consumer: Consumer,
-    out: &mut Vec<Action>,
-) {
-    broker.members[group.0 as usize].renew(consumer, broker.config.prefetch);
-    broker.advance(now, out);
-}
-
-/// One half of [`Broker::crash`]: the messages that are not written yet are lost.
-pub fn lose_unwritten(broker: &mut Broker, out: &mut Vec<Action>) {
-    broker.lose_unwritten(out);
-}
-
-/// A consumer has been silent for too long. It is removed as by [`Broker::disconnect`], but its session is over.
-pub fn expire(
-    broker: &mut Broker,
-    now: Instant,
-    group: Group,
-    consumer: Consumer,
-    out: &mut Vec<Action>,
-) {
-    broker.depart(now, group, consumer, Departure::Expired, out);
-}
-
-/// The other half: the broker no longer knows who has which message.
-pub fn forget_deliveries(broker: &mut Broker) {
-    broker.forget_deliveries();
-}
-
-/// Drops the waiting messages that were appended from an instant on, and returns their number.
-pub fn truncate(broker: &mut Broker, from: Instant, out: &mut Vec<Action>) -> u64 {
-    let mut dropped = 0;
-    for partition in 0..broker.partitions.len() {
-        let log = &broker.partitions[partition].log;
-        for offset in log.first_since(from)..log.end() {
-            let entry = broker.partitions[partition].log.get(offset);
-            if entry.is_some_and(|entry| entry.unsettled > 0 && entry.in_flight == 0) {
-                broker.drop_waiting(partition, offset, out);
-                dropped += 1;
-            }
+    fn cursor_id(&self, group: Group, partition: u32) -> CursorId {
+        CursorId {
+            partition: self.index(partition).expect("the broker has the partition"),
+            group: group.0 as usize,
         }
     }
-    dropped
+
+    /// What a group has passed in a partition since its last commit will be delivered again.
+    fn reopen_cursor(&mut self, now: Instant, id: CursorId, out: &mut Vec<Action>) {
+        for offset in take(&mut self.cursor(id).uncommitted) {
+            if !self.is_expired(now, id.partition, offset) {
+                self.reopen(id, offset, out);
+            }
+        }
+        self.trim_log(id.partition, out);
+    }
+
+    /// A message is no longer settled for a group.
+    fn reopen(&mut self, id: CursorId, offset: u64, out: &mut Vec<Action>) {
+        let partition = &mut self.partitions[id.partition];
+        let place = partition.place(offset);
+        partition.log.reopened(offset);
+        let Some(entry) = partition.log.get_mut(offset).filter(|entry| !entry.dropped) else {
+            return;
+        };
+        self.depth += u64::from(entry.unsettled == 0);
+        entry.unsettled += 1;
+        let cursor = &mut partition.cursors[id.group];
+        cursor.ready.insert(offset);
+        // The next delivery is not the first, but the first that counts for `max_deliveries`.
+        cursor.deliveries.insert(offset, 1);
+        cursor.uncounted.insert(offset, 1);
+        out.push(Action::Replayed {
+            message: entry.message,
+            place,
+            group: Group(id.group as u32),
+            published: entry.published,
+            was_over: true,
+        });
+    }
 }

@@ -1,15 +1,15 @@
 //! The broker's state, its timers and its queries.
 //!
 //! Its events are handled in `publish` (messages from producers), `deliver` (deliveries to consumers), `members`
-//! (consumers that come and go), `commits` (their positions) and `recovery` (crashes and rollbacks).
+//! (consumers that come and go), `hosted` (those that poll) and `recovery` (crashes and rollbacks).
 
-use super::config::{Config, ConfigError, Options};
+use super::config::{Config, ConfigError};
 use super::group::{Cursor, Failure, Members};
 use super::log::Log;
 use super::publish::Producer;
 use super::{Action, Group, Message, Place, Publish, Receipt};
 use crate::ordered_map::OrderedMap;
-use clock::{Duration, Instant};
+use clock::Instant;
 use std::collections::{BTreeSet, VecDeque};
 
 /// The broker of one or several partitions of a queue. See the [module](super) for an example and for the
@@ -17,7 +17,6 @@ use std::collections::{BTreeSet, VecDeque};
 #[derive(Clone, Debug)]
 pub struct Broker {
     pub(super) config: Config,
-    pub(super) options: Options,
     /// Ordered by partition number.
     pub(super) partitions: Vec<Partition>,
     /// By group.
@@ -41,8 +40,6 @@ pub struct Broker {
     pub(super) next_partition: Vec<usize>,
     /// The groups that get no deliveries, with a bit for each.
     pub(super) stopped: u64,
-    /// How long the partitions of a disconnected member are reserved for it.
-    pub(super) session: Duration,
     /// With a poll interval: the time of the next poll; otherwise [`Instant::NEVER`].
     pub(super) next_poll: Instant,
 }
@@ -81,10 +78,15 @@ impl Broker {
         let mut partitions: Vec<_> = partitions.into_iter().map(partition).collect();
         partitions.sort_by_key(|partition| partition.number);
         partitions.dedup_by_key(|partition| partition.number);
-        let members = Members::new(partitions.iter().map(|partition| partition.number));
+        let own = partitions.iter().map(|partition| partition.number);
+        let members = Members::new(own.chain(0..config.all_partitions));
+        let next_poll = if config.poll_interval.is_zero() {
+            Instant::NEVER
+        } else {
+            Instant::ZERO + config.poll_interval
+        };
         Ok(Self {
             config,
-            options: Options::default(),
             partitions,
             members: vec![members; groups],
             depth: 0,
@@ -98,31 +100,8 @@ impl Broker {
             next_delivery: 0,
             next_partition: vec![0; groups],
             stopped: 0,
-            session: Duration::ZERO,
-            next_poll: Instant::NEVER,
+            next_poll,
         })
-    }
-
-    /// Sets the options; to be called before anything else.
-    #[must_use]
-    pub fn with_options(mut self, options: Options) -> Self {
-        self.options = options;
-        if !options.poll_interval.is_zero() {
-            self.next_poll = Instant::ZERO + options.poll_interval;
-        }
-        let own = self.partitions.iter().map(|partition| partition.number);
-        self.members
-            .fill(Members::new(own.chain(0..options.all_partitions)));
-        self
-    }
-
-    /// Sets a session timeout: with [`Sharing::Exclusive`](super::Sharing::Exclusive), the partitions of a member
-    /// that has [disconnected](Self::disconnect) stay with it for this long before they move, as it may come back.
-    /// Those of a member that [leaves](Self::leave) move immediately.
-    #[must_use]
-    pub fn with_session(mut self, session: Duration) -> Self {
-        self.session = session;
-        self
     }
 
     /// The number of appended messages that are not settled for all groups.
@@ -187,9 +166,7 @@ impl Broker {
             && (at <= now || self.in_flight(receipt).is_none())
         {
             self.deadlines.pop_front();
-            if self.options.polls {
-                self.expel(now, receipt, out);
-            } else if let Some(id) = self.end_delivery(receipt) {
+            if let Some(id) = self.end_delivery(receipt) {
                 self.delivery_failed(now, id, receipt.place.offset, Failure::TimedOut, out);
             }
         }
@@ -212,7 +189,7 @@ impl Broker {
         }
         self.advance(now, out);
         if self.next_poll == now {
-            self.next_poll = now + self.options.poll_interval;
+            self.next_poll = now + self.config.poll_interval;
             self.mark_all_changed();
             self.deliver_all(now, false, out);
         }

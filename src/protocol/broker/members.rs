@@ -1,7 +1,7 @@
 //! Consumers that join and leave their groups, and the rebalances that follow.
 
 use super::config::{Protocol, Sharing};
-use super::group::{Cursor, Delivery, Failure};
+use super::group::{Delivery, Failure};
 use super::machine::{Broker, CursorId};
 use super::{Action, Consumer, Group};
 use clock::{Duration, Instant};
@@ -9,10 +9,8 @@ use clock::{Duration, Instant};
 /// Why a consumer is no longer in its group.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Departure {
-    /// It has committed its work and shut down.
+    /// It has shut down.
     Closed,
-    /// It has not polled in time.
-    TooSlow,
     /// It is gone without notice.
     Crashed,
     /// It has been silent for its whole session.
@@ -53,8 +51,24 @@ impl Broker {
         self.depart(now, group, consumer, Departure::Closed, out);
     }
 
+    /// A consumer has been silent for too long. It is removed as by [`Self::disconnect`], but its session is over.
+    pub fn expel(&mut self, now: Instant, group: Group, consumer: Consumer, out: &mut Vec<Action>) {
+        self.depart(now, group, consumer, Departure::Expired, out);
+    }
+
+    /// A consumer gets no more messages, and keeps those that it has, as after AMQP's `basic.cancel`.
+    pub fn cancel(&mut self, group: Group, consumer: Consumer) {
+        self.members[group.0 as usize].cancel(consumer);
+    }
+
+    /// Takes [`Self::cancel`] back.
+    pub fn renew(&mut self, now: Instant, group: Group, consumer: Consumer, out: &mut Vec<Action>) {
+        self.members[group.0 as usize].renew(consumer, self.config.prefetch);
+        self.advance(now, out);
+    }
+
     /// Removes a consumer if it is a member, and continues without it.
-    pub(super) fn depart(
+    fn depart(
         &mut self,
         now: Instant,
         group: Group,
@@ -82,22 +96,20 @@ impl Broker {
         let was_empty = members.is_empty() && members.assignment.next_expiry().is_none();
         let mut are_back = true;
         for &consumer in consumers {
-            members.join(consumer, now + self.options.commit_interval);
-            are_back &= self.options.static_members && members.assignment.end_session(consumer);
+            members.join(consumer);
+            are_back &= self.config.static_members && members.assignment.end_session(consumer);
         }
         if consumers.is_empty() || self.config.sharing == Sharing::Competing {
             return;
         }
-        let delay = self.options.initial_delay;
+        let delay = self.config.initial_delay;
         if was_empty && !delay.is_zero() && now > Instant::ZERO {
-            members
-                .assignment
-                .begin_round(now + delay, self.next_delivery);
+            members.assignment.begin_round(now + delay);
         } else if was_empty && !is_rebalancing {
             // No member has to give up a partition first.
             self.reassign(now, group, out);
         } else if !are_back {
-            self.begin_rebalance(now, group, out);
+            self.begin_rebalance(now, group);
         } else if !is_rebalancing {
             self.hand_over(now, group, out);
         }
@@ -112,12 +124,6 @@ impl Broker {
         why: Departure,
         out: &mut Vec<Action>,
     ) {
-        if why == Departure::Closed {
-            self.commit(group, consumer, out);
-        } else {
-            self.auto_commit(now, group, out);
-            self.reopen_uncommitted(now, group, consumer, out);
-        }
         self.members[group].leave(consumer);
         // With exclusive sharing, messages in flight are redelivered when their partition moves.
         let is_exclusive = self.config.sharing != Sharing::Competing;
@@ -135,9 +141,9 @@ impl Broker {
             }
         }
         if is_exclusive {
-            let is_silent = why == Departure::Crashed || self.options.static_members;
+            let is_silent = why == Departure::Crashed || self.config.static_members;
             let session = if is_silent && why != Departure::Expired {
-                self.session
+                self.config.session
             } else {
                 Duration::ZERO
             };
@@ -160,26 +166,17 @@ impl Broker {
     }
 
     /// The members of a group have changed: a round begins, unless one is in progress.
-    fn begin_rebalance(&mut self, now: Instant, group: usize, out: &mut Vec<Action>) {
+    fn begin_rebalance(&mut self, now: Instant, group: usize) {
         let Sharing::Exclusive { rebalance } = self.config.sharing else {
             return;
         };
-        self.commit_all(now, group, out);
-        let protocol = self.options.protocol;
-        let members = &mut self.members[group];
-        if members.assignment.rebalance_ends().is_none() {
-            members
-                .assignment
-                .begin_round(now + rebalance, self.next_delivery);
+        let assignment = &mut self.members[group].assignment;
+        if assignment.rebalance_ends().is_none() {
+            assignment.begin_round(now + rebalance);
         }
-        if protocol == Protocol::Cooperative {
-            return;
-        }
-        let next = members.next_owners(protocol);
-        for partition in &mut self.partitions {
-            let cursor = &mut partition.cursors[group];
-            if protocol == Protocol::Eager || cursor.owner != next[&partition.number] {
-                cursor.owner = None;
+        if self.config.protocol == Protocol::Eager {
+            for partition in &mut self.partitions {
+                partition.cursors[group].owner = None;
             }
         }
     }
@@ -188,10 +185,9 @@ impl Broker {
     pub(super) fn complete_rebalances(&mut self, now: Instant, out: &mut Vec<Action>) {
         for group in 0..self.members.len() {
             if self.members[group].assignment.expire_sessions(now) {
-                self.begin_rebalance(now, group, out);
+                self.begin_rebalance(now, group);
             }
-            while self.members[group].assignment.is_round_due(now) && !self.waits_for_polls(group) {
-                self.commit_all(now, group, out);
+            while self.members[group].assignment.is_round_due(now) {
                 self.reassign(now, group, out);
             }
         }
@@ -200,36 +196,15 @@ impl Broker {
     /// When the next session or the rebalance of a group ends; `None` if no time is known.
     pub(super) fn group_due(&self, group: usize) -> Option<Instant> {
         let assignment = &self.members[group].assignment;
-        let rebalance = || {
-            assignment
-                .rebalance_ends()
-                .filter(|_| !self.waits_for_polls(group))
-        };
-        assignment.next_expiry().or_else(rebalance)
-    }
-
-    /// Whether a round waits for a member that polls, and so joins it only with its next poll.
-    fn waits_for_polls(&self, group: usize) -> bool {
-        let waits_for_all = self.options.protocol == Protocol::Cooperative;
-        let first = self.members[group].assignment.first_delivery;
-        let is_busy = |cursor: &Cursor| {
-            let mut held = cursor.in_flight.values().filter(|d| d.consumer.is_some());
-            held.any(|d| cursor.owner.is_none() || waits_for_all && d.number < first)
-        };
-        self.options.polls
-            && self.members[group].assignment.rebalance_ends().is_some()
-            && self
-                .partitions
-                .iter()
-                .any(|partition| is_busy(&partition.cursors[group]))
+        assignment.next_expiry().or(assignment.rebalance_ends())
     }
 
     /// Assigns the partitions to the present members.
     fn reassign(&mut self, now: Instant, group: usize, out: &mut Vec<Action>) {
         let members = &mut self.members[group];
-        let next = members.next_owners(self.options.protocol);
-        if members.assignment.end_round(next, self.options.protocol) {
-            self.begin_rebalance(now, group, out);
+        let next = members.next_owners(self.config.protocol);
+        if members.assignment.end_round(next, self.config.protocol) {
+            self.begin_rebalance(now, group);
         }
         self.hand_over(now, group, out);
     }

@@ -25,15 +25,15 @@
 //! * **At least once.** A message is settled for a group only if its current delivery is acknowledged, if it was
 //!   delivered [`Config::max_deliveries`] times without success, if a full queue drops its oldest message, or if it expires. A late
 //!   acknowledgement, of a delivery that the broker has given up, is ignored.
-//! * **Expiry.** A message that was not delivered within [`Options::expire_after`] is dropped. One in flight can still be
+//! * **Expiry.** A message that was not delivered within [`Config::expire_after`] is dropped. One in flight can still be
 //!   acknowledged, and is dropped if its delivery fails.
 //! * **Order.** [`Sharing::Exclusive`] has one message of a partition in flight at a time in each group, and
-//!   continues when it is settled; with [`Options::polls`] the consumer keeps the order. [`Sharing::Competing`] guarantees no order.
+//!   continues when it is settled; with [`Config::polls`] the consumer keeps the order. [`Sharing::Competing`] guarantees no order.
 //! * **Rebalances.** With [`Sharing::Exclusive`], a change of members stops all partitions of the group, or those that
-//!   move ([`Protocol`]). A member that has disconnected counts until its [session](Broker::with_session) is over, and
-//!   no rebalance ends before that, or before polling members have answered for the messages that they had.
-//! * **Commits.** With [`Options::commit_interval`], the messages that a lost consumer has acknowledged since its last
-//!   commit are [replayed](Action::Replayed).
+//!   move ([`Protocol`]). A member that has disconnected counts until its [session](Config::session) is over, and
+//!   no rebalance ends before that.
+//! * **Commits.** Consumers that poll read through a [`Position`], and a [`Coordinator`] assigns their partitions. The
+//!   messages that they have passed since their last commit are [replayed](Action::Replayed) after a rewind.
 //! * **Retries of producers.** Messages carry a sequence number of their producer. With
 //!   [`Config::idempotent`] the broker remembers the numbers that can still be retried: each message
 //!   says below which number there are no more retries.
@@ -47,7 +47,7 @@
 //!   [`Broker::forced`] when it has completed.
 //! * It calls [`Broker::on_timer`] at [`Broker::due`], or later.
 //! * Messages between producer, broker and consumer may be lost, delayed and reordered.
-//! * After [`Broker::crash`] it calls nothing before [`Broker::recover`].
+//! * After [`Broker::forget_deliveries`] it calls nothing before [`Broker::recover`].
 //!
 //! # Example
 //! ```
@@ -69,27 +69,28 @@
 //! ```
 
 mod assignment;
-pub(crate) mod backlog;
+mod backlog;
 mod checker;
-mod commits;
 mod config;
-pub(crate) mod coordinator;
+mod coordinator;
 mod deduplicator;
 mod deliver;
 mod expiry;
 mod group;
-pub(crate) mod hosted;
+mod hosted;
 mod log;
 mod machine;
 mod members;
-mod poll;
 mod publish;
-pub(crate) mod recovery;
+mod recovery;
 mod violation;
 
+pub use backlog::{MessageWait, OpenMessage};
 pub use checker::{Checker, Counts};
-pub use config::{Backoff, Config, ConfigError, Options, Protocol, Sharing, WhenFull};
+pub use config::{Backoff, Config, ConfigError, Protocol, Sharing, WhenFull};
+pub use coordinator::{Coordinator, GroupConfig, GroupEvent, GroupProtocol};
 pub use deduplicator::Deduplicator;
+pub use hosted::Position;
 pub use machine::Broker;
 pub use violation::Violation;
 
@@ -262,6 +263,6 @@ pub enum End {
     Acknowledged,
     /// It was delivered too often without success, and is a dead letter.
     Dead,
-    /// It was the oldest message of a full queue, or has expired ([`Options::expire_after`]).
+    /// It was the oldest message of a full queue, or has expired ([`Config::expire_after`]).
     Dropped,
 }

@@ -3,37 +3,14 @@
 use super::group::Members;
 use super::machine::{Broker, CursorId};
 use super::members::Departure;
-use super::{Action, Checker, Consumer, Group};
+use super::{Action, Consumer, Group};
 use clock::Instant;
 use core::mem::take;
 use std::collections::BTreeSet;
 
-/// A set of groups has a bit for each. Only this one has the groups beyond its bits.
-pub(super) const ALL_GROUPS: u64 = u64::MAX;
-
+/// A set of groups has a bit for each, and the last bit also stands for all further groups.
 pub(super) fn is_among(groups: u64, group: usize) -> bool {
     groups >> group.min(63) & 1 == 1
-}
-
-/// Stops the deliveries to some groups, or lets them go on at the next chance.
-pub fn set_stopped(broker: &mut Broker, checker: &mut Checker, groups: u64, is_stopped: bool) {
-    broker.stopped = if is_stopped {
-        broker.stopped | groups
-    } else {
-        broker.stopped & !groups
-    };
-    checker.stopped = broker.stopped;
-}
-
-/// As [`Broker::replay`], for some of the groups. Afterwards, those that are not stopped get their deliveries.
-pub fn replay(
-    broker: &mut Broker,
-    now: Instant,
-    from: Instant,
-    groups: u64,
-    out: &mut Vec<Action>,
-) {
-    broker.replay_groups(now, from, groups, out);
 }
 
 impl Broker {
@@ -42,13 +19,8 @@ impl Broker {
         self.stopped != 0 && is_among(self.stopped, group)
     }
 
-    /// The broker crashes, and loses everything that is not stable.
-    pub fn crash(&mut self, out: &mut Vec<Action>) {
-        self.lose_unwritten(out);
-        self.forget_deliveries();
-    }
-
-    pub(super) fn lose_unwritten(&mut self, out: &mut Vec<Action>) {
+    /// The broker crashes, and loses the messages that are not written yet.
+    pub fn lose_unwritten(&mut self, out: &mut Vec<Action>) {
         let blocked = take(&mut self.blocked).into_iter();
         let unwritten = take(&mut self.unwritten).into_iter();
         for publish in unwritten.chain(blocked.map(|(_, publish)| publish)) {
@@ -58,7 +30,8 @@ impl Broker {
         self.writing = 0;
     }
 
-    pub(super) fn forget_deliveries(&mut self) {
+    /// The broker crashes, and no longer knows who has which message.
+    pub fn forget_deliveries(&mut self) {
         self.deadlines.clear();
         self.members.iter_mut().for_each(Members::forget_deliveries);
         for cursor in self.partitions.iter_mut().flat_map(|p| &mut p.cursors) {
@@ -98,31 +71,32 @@ impl Broker {
         self.advance(now, out);
     }
 
-    /// Stops deliveries. Messages in flight can still be acknowledged, and new messages are accepted.
-    pub fn stop(&mut self) {
-        self.stopped = ALL_GROUPS;
+    /// Drops the waiting messages that were appended from an instant on, and returns their number.
+    pub fn truncate(&mut self, from: Instant, out: &mut Vec<Action>) -> u64 {
+        let mut dropped = 0;
+        for partition in 0..self.partitions.len() {
+            let log = &self.partitions[partition].log;
+            for offset in log.first_since(from)..log.end() {
+                let entry = self.partitions[partition].log.get(offset);
+                if entry.is_some_and(|entry| entry.unsettled > 0 && entry.in_flight == 0) {
+                    self.drop_waiting(partition, offset, out);
+                    dropped += 1;
+                }
+            }
+        }
+        dropped
     }
 
-    /// Resumes deliveries.
-    pub fn resume(&mut self, now: Instant, out: &mut Vec<Action>) {
-        self.stopped = 0;
-        self.mark_all_changed();
-        self.forward(now, out);
+    /// Stops the deliveries to a set of groups, or lets them go on at the next chance. Messages in flight can still be
+    /// acknowledged, and new messages are accepted.
+    pub fn set_stopped(&mut self, groups: u64, is_stopped: bool) {
+        self.stopped = self.stopped & !groups | if is_stopped { groups } else { 0 };
     }
 
-    /// Whether deliveries are stopped.
-    pub fn is_stopped(&self) -> bool {
-        self.stopped != 0
-    }
-
-    /// Resets every group to the first message that was appended at or after `from`, has not expired and is still in
-    /// the log. All
-    /// messages from there on are delivered as if for the first time; their deliveries in flight are abandoned.
-    pub fn replay(&mut self, now: Instant, from: Instant, out: &mut Vec<Action>) {
-        self.replay_groups(now, from, ALL_GROUPS, out);
-    }
-
-    fn replay_groups(&mut self, now: Instant, from: Instant, groups: u64, out: &mut Vec<Action>) {
+    /// Resets a set of groups to the first message that was appended at or after `from`, has not expired and is still in
+    /// the log. All messages from there on are delivered as if for the first time; their deliveries in flight are
+    /// abandoned. Afterwards, all groups that are not stopped get their deliveries.
+    pub fn replay(&mut self, now: Instant, from: Instant, groups: u64, out: &mut Vec<Action>) {
         for partition in (0..self.partitions.len()).filter(|_| groups != 0) {
             let log = &self.partitions[partition].log;
             let first = (log.first_since(from)..log.end())

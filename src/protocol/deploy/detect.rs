@@ -152,14 +152,6 @@ impl Detector {
     }
 }
 
-impl Detector {
-    /// The former name of [`Self::evaluate`].
-    #[doc(hidden)]
-    pub fn look(&mut self, now: Instant, healthy: bool) -> bool {
-        self.evaluate(now, healthy)
-    }
-}
-
 /// All requests, and the bad ones among them.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 struct Counts {

@@ -61,16 +61,26 @@ impl RollingUpdate {
         let spare = (at.old_available + at.new_available).saturating_sub(needed);
         idle + spare.min(at.old - idle)
     }
+}
 
-    /// Whether only new instances are left, and all of them serve.
-    pub fn is_complete(&self, at: &Progress) -> bool {
-        at.old == 0 && at.new_available >= self.desired
-    }
+/// The number of canaries: a share of the instances, rounded up, and at least one if there are any.
+pub fn canaries(instances: usize, share: f64) -> usize {
+    let exact = instances as f64 * share.clamp(0.0, 1.0);
+    // 10 % of 30 is three, although the binary product is slightly more.
+    let first = libm::ceil(exact - 1e-9) as usize;
+    first.clamp(instances.min(1), instances)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn canaries_are_a_share_rounded_up() {
+        assert_eq!(canaries(5, 0.25), 2);
+        assert_eq!(canaries(30, 0.1), 3);
+        assert_eq!(canaries(3, 0.01), 1);
+    }
 
     const fn progress(old: u32, old_available: u32, new: u32, new_available: u32) -> Progress {
         Progress {
@@ -119,7 +129,10 @@ mod tests {
                     at.new_available = at.new;
                 }
             }
-            assert!(update.is_complete(&at), "{surge} {unavailable}: {at:?}");
+            assert!(
+                at.old == 0 && at.new_available >= update.desired,
+                "{surge} {unavailable}: {at:?}"
+            );
         }
     }
 }

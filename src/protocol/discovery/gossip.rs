@@ -178,9 +178,15 @@ impl Gossip {
         out.extend(messages.filter(|action| matches!(action, GossipAction::Send(..))));
     }
 
-    /// The addresses of the other members that are considered alive, including suspects, in no particular order.
-    pub fn alive(&self) -> impl Iterator<Item = u32> + '_ {
-        self.foca.iter_members().map(|member| member.id().address)
+    /// The other members that it considers alive: the address of each, and when it took its identity.
+    pub fn alive_since(&self) -> impl Iterator<Item = (u32, Instant)> + '_ {
+        let identities = self.foca.iter_members().map(Member::id);
+        identities.map(|it| {
+            (
+                it.address,
+                Instant::ZERO + Duration::from_nanos(it.since.saturating_sub(1)),
+            )
+        })
     }
 
     /// Contacts the next seed, and sets the timer to contact another one.
@@ -220,17 +226,6 @@ impl Gossip {
             self.set_join_timer(now, out);
         }
     }
-}
-
-/// The other members that a member considers alive: the address of each, and when it took its identity.
-pub fn alive_since(member: &Gossip) -> impl Iterator<Item = (u32, Instant)> + '_ {
-    let identities = member.foca.iter_members().map(Member::id);
-    identities.map(|it| {
-        (
-            it.address,
-            Instant::ZERO + Duration::from_nanos(it.since.saturating_sub(1)),
-        )
-    })
 }
 
 impl core::fmt::Debug for Gossip {

@@ -20,7 +20,7 @@ pub struct HealthCheckConfig {
 /// What the host has to do.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum HealthAction {
-    /// Send a probe with this number, and report its answer to [`HealthChecker::on_answer`].
+    /// Send a probe with this number, and report its answer to [`HealthChecker::on_result`].
     Probe(u64),
     /// Call [`HealthChecker::on_timer`] at this time.
     SetTimer(HealthTimer, Instant),
@@ -55,7 +55,7 @@ pub enum ProbeResult {
 ///
 /// ```
 /// use clock::{Duration, Instant};
-/// use stormglass_protocol::discovery::{HealthAction, HealthCheckConfig, HealthChecker};
+/// use stormglass_protocol::discovery::{HealthAction, HealthCheckConfig, HealthChecker, ProbeResult};
 ///
 /// let config = HealthCheckConfig {
 ///     interval: Duration::from_secs(10),
@@ -69,7 +69,7 @@ pub enum ProbeResult {
 /// let Some(HealthAction::SetTimer(timer, at)) = out.pop() else { panic!() };
 /// checker.on_timer(at, timer, &mut out);
 /// assert_eq!(out[0], HealthAction::Probe(1));
-/// checker.on_answer(1, false, &mut out);
+/// checker.on_result(at, 1, ProbeResult::Unreachable, &mut out);
 /// assert!(!checker.is_healthy());
 /// # Ok::<(), stormglass_protocol::discovery::ConfigError>(())
 /// ```
@@ -84,8 +84,6 @@ pub struct HealthChecker {
     /// The number of the last probe.
     number: u64,
     is_waiting: bool,
-    /// When that was sent.
-    sent: Instant,
     /// See [`Self::envoy`].
     is_envoy: bool,
 }
@@ -123,7 +121,6 @@ impl HealthChecker {
             contradictions: 0,
             number: first_number,
             is_waiting: false,
-            sent: Instant::ZERO,
             is_envoy: true,
         })
     }
@@ -166,7 +163,7 @@ impl HealthChecker {
                     self.conclude(ProbeResult::Unreachable, out);
                 }
                 self.number += 1;
-                (self.is_waiting, self.sent) = (true, now);
+                self.is_waiting = true;
                 out.push(HealthAction::Probe(self.number));
                 // The timeout first: if both are due at once, the old probe ends before the new one.
                 let timeout = HealthTimer::Timeout(self.number);
@@ -179,17 +176,6 @@ impl HealthChecker {
                 self.on_result(now, number, ProbeResult::Unreachable, out);
             }
         }
-    }
-
-    /// The probe with this number was answered, well or badly (a refused connection is a bad answer).
-    /// Late answers are ignored. For Envoy's rules, use [`Self::on_result`], which knows the time.
-    pub fn on_answer(&mut self, number: u64, is_good: bool, out: &mut Vec<HealthAction>) {
-        let result = if is_good {
-            ProbeResult::Passed
-        } else {
-            ProbeResult::Unreachable
-        };
-        self.on_result(self.sent, number, result, out);
     }
 
     /// The probe with this number has ended. Returns `false` if that comes too late, and is ignored.

@@ -29,7 +29,7 @@
 //!   large groups (section 3.1).
 
 mod codec;
-pub(crate) mod gossip;
+mod gossip;
 mod health;
 mod lease;
 mod registry;
@@ -40,10 +40,6 @@ pub use lease::{
     LeaseAction, LeaseHolder, Subscriber, SubscriberAction, SubscriberConfig, SubscriberTimer,
 };
 pub use registry::{LeaseConfig, Registry, RegistryConfig};
-
-// Former name.
-#[doc(hidden)]
-pub use registry::LeaseConfig as Terms;
 
 /// Why a state machine cannot be created.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]

@@ -172,12 +172,6 @@ impl Registry {
         now >= self.serves_from
     }
 
-    /// The former name of [`Self::serves_list`].
-    #[doc(hidden)]
-    pub fn speaks(&self, now: Instant) -> bool {
-        self.serves_list(now)
-    }
-
     /// The instances with a lease, in ascending order.
     pub fn instances(&self) -> impl Iterator<Item = u32> + '_ {
         self.leases.keys().copied()

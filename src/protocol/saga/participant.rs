@@ -159,12 +159,6 @@ impl Participant {
         matches!(state, Some(State::Done | State::Undoing { .. }))
     }
 
-    /// Forgets the steps of a saga. To be called when the saga has ended and none of its messages can still
-    /// arrive: a *Do* that arrives afterwards is treated as a new one.
-    pub fn forget(&mut self, txn: Txn) {
-        self.steps.0.remove(&txn);
-    }
-
     /// The steps whose work, record or compensation is in progress.
     pub fn unfinished(&self) -> impl Iterator<Item = StepId> {
         self.steps.0.iter().flat_map(|(&txn, steps)| {

@@ -256,16 +256,6 @@ impl Participant {
         self.with_state(|state| !state.is_finished())
     }
 
-    /// Forgets a finished transaction; returns `false` if it is unfinished or unknown. To be called once the
-    /// coordinator has ended it; a *Try* that arrives afterwards is treated as a new one, and expires.
-    pub fn forget(&mut self, txn: Txn) -> bool {
-        let finished = self.txns.get(&txn).is_some_and(|state| state.is_finished());
-        if finished {
-            self.txns.remove(&txn);
-        }
-        finished
-    }
-
     fn with_state(&self, wanted: impl Fn(State) -> bool) -> impl Iterator<Item = Txn> {
         let txns = self.txns.iter();
         txns.filter_map(move |(&txn, &state)| wanted(state).then_some(txn))

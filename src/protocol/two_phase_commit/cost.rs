@@ -44,14 +44,4 @@ impl Cost {
     pub fn forced_for_decision(&self) -> u64 {
         self.forced_prepared + self.forced_commit
     }
-
-    /// All messages.
-    pub fn all_messages(&self) -> u64 {
-        self.messages() + self.acks + self.inquiries
-    }
-
-    /// All forced writes.
-    pub fn all_forced(&self) -> u64 {
-        self.forced_for_decision() + self.forced_committed
-    }
 }

@@ -7,7 +7,7 @@ use crate::core::handler::task::TaskState;
 use crate::core::{CallId, Core, SlotId, TaskId};
 use clock::{Duration, Instant};
 use policy::Outcome;
-use protocol::deploy::{Signal, Watch};
+use protocol::deploy::{Detector, Signal};
 
 /// A version or a push, by which the instances with a change are recognised.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -29,7 +29,7 @@ struct WatchedService {
     service: u32,
     what: WatchTarget,
     since: Instant,
-    watches: Vec<(Signal, Watch)>,
+    watches: Vec<(Signal, Detector)>,
     requests: u64,
     failures: u64,
 }
@@ -43,7 +43,7 @@ impl Detectors {
         services: &[u32],
         signals: &[Signal],
     ) -> Vec<Duration> {
-        let watches = Vec::from_iter(signals.iter().map(|&it| (it, Watch::new(now, it))));
+        let watches = Vec::from_iter(signals.iter().map(|&it| (it, Detector::new(now, it))));
         for &service in services.iter().filter(|_| !signals.is_empty()) {
             self.watched.push(WatchedService {
                 change,

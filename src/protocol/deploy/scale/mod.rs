@@ -8,7 +8,6 @@ mod behavior;
 mod stabilizer;
 
 pub use behavior::{ScalingBehavior, ScalingChange, ScalingPolicy, ScalingRules, SelectPolicy};
-use clock::{Duration, Instant};
 pub use stabilizer::Stabilizer;
 
 /// The tolerated distance of a measurement from its target, relative to the target.
@@ -25,19 +24,6 @@ impl Default for Tolerance {
     fn default() -> Self {
         Self { up: 0.1, down: 0.1 }
     }
-}
-
-/// The settings of an autoscaler.
-#[derive(Clone, Copy, PartialEq, Debug)]
-pub struct AutoscalerConfig {
-    /// The least number of instances, at least 1.
-    pub min: u32,
-    /// The most instances, at least `min`.
-    pub max: u32,
-    /// The desired measurement per instance, above 0.
-    pub target: f64,
-    /// The stabilisation window.
-    pub cooldown: Duration,
 }
 
 /// The measurements for one evaluation.
@@ -60,12 +46,8 @@ impl Load {
 
     /// The number of instances for which the measurement would be on target; the present one within the tolerance,
     /// and if no instance is ready.
-    pub fn desired(&self, target: f64, tolerance: Tolerance) -> u32 {
-        self.desired_for(self.instances(), target, tolerance)
-    }
-
-    /// The same for a service that is scaled to `replicas`, and may have another number of instances during a rollout.
-    pub fn desired_for(&self, replicas: u32, target: f64, tolerance: Tolerance) -> u32 {
+    /// The service is scaled to `replicas`, and may have another number of instances during a rollout.
+    pub fn desired(&self, replicas: u32, target: f64, tolerance: Tolerance) -> u32 {
         let current = f64::from(self.instances());
         if self.ready == 0 {
             return replicas;
@@ -97,52 +79,40 @@ impl Load {
     }
 }
 
-/// Decides how many instances a service should have, by a single metric. For several metrics, a [`Stabilizer`] gets the
-/// highest of their [desired numbers](Load::desired).
-///
-/// ```
-/// use clock::{Duration, Instant};
-/// use stormglass_protocol::deploy::{Autoscaler, AutoscalerConfig, Load};
-///
-/// let config = AutoscalerConfig { min: 1, max: 10, target: 0.5, cooldown: Duration::from_secs(300) };
-/// let mut autoscaler = Autoscaler::new(Instant::ZERO, config, 2);
-/// let busy = Load { ready: 2, unready: 0, total: 2.0 };
-/// assert_eq!(autoscaler.evaluate(Instant::ZERO + Duration::from_secs(15), &busy), 4);
-/// ```
-#[derive(Clone, PartialEq, Debug)]
-pub struct Autoscaler {
-    target: f64,
-    stabilizer: Stabilizer,
-}
-
-impl Autoscaler {
-    /// Creates an autoscaler for a service that has this many instances at `now`.
-    pub fn new(now: Instant, config: AutoscalerConfig, instances: u32) -> Self {
-        debug_assert!(config.target > 0.0);
-        let bounds = config.min..=config.max;
-        Self {
-            target: config.target,
-            stabilizer: Stabilizer::new(now, bounds, config.cooldown, instances),
-        }
-    }
-
-    /// The number of instances that the service should have from now on.
-    pub fn evaluate(&mut self, now: Instant, load: &Load) -> u32 {
-        let desired = load.desired(self.target, Tolerance::default());
-        self.stabilizer.stabilize(now, load.instances(), desired)
-    }
-
-    /// The former name of [`Self::evaluate`].
-    #[doc(hidden)]
-    pub fn look(&mut self, now: Instant, load: &Load) -> u32 {
-        self.evaluate(now, load)
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use clock::{Duration, Instant};
     use proptest::prelude::*;
+
+    #[derive(Clone, Copy)]
+    struct AutoscalerConfig {
+        min: u32,
+        max: u32,
+        target: f64,
+        cooldown: Duration,
+    }
+
+    /// A stabilizer that follows a single metric.
+    struct Autoscaler {
+        target: f64,
+        stabilizer: Stabilizer,
+    }
+
+    impl Autoscaler {
+        fn new(now: Instant, config: AutoscalerConfig, instances: u32) -> Self {
+            let bounds = config.min..=config.max;
+            Self {
+                target: config.target,
+                stabilizer: Stabilizer::new(now, bounds, config.cooldown, instances),
+            }
+        }
+
+        fn evaluate(&mut self, now: Instant, load: &Load) -> u32 {
+            let desired = load.desired(load.instances(), self.target, Tolerance::default());
+            self.stabilizer.stabilize(now, load.instances(), desired)
+        }
+    }
 
     const CONFIG: AutoscalerConfig = AutoscalerConfig {
         min: 1,
@@ -256,7 +226,7 @@ mod tests {
                 let unready = down.min(there).max(start.min(there));
                 let ready = there - unready;
                 let load = Load { ready, unready, total: each * f64::from(ready) };
-                history.push((now, load.desired(0.5, Tolerance::default())));
+                history.push((now, load.desired(load.instances(), 0.5, Tolerance::default())));
                 let most = history.iter().filter(|(at, _)| at + 300 >= now);
                 let most = most.map(|(_, wanted)| *wanted).max().unwrap_or(0);
                 let next = scaler.evaluate(at(now), &load);

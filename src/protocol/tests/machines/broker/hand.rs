@@ -1,5 +1,6 @@
 //! The behaviour of a broker with each setting, step by step.
 
+use super::ALL;
 use clock::{Duration, Instant};
 use stormglass_protocol::broker::*;
 
@@ -105,9 +106,9 @@ fn a_replay_begins_with_the_first_message_since_then() {
         }
     }
     assert_eq!(broker.depth(), 1);
-    broker.stop();
+    broker.set_stopped(ALL, true);
     out.clear();
-    broker.replay(at(9), at(2), &mut out);
+    broker.replay(at(9), at(2), ALL, &mut out);
     let over = out.iter().filter_map(|action| match action {
         Action::Replayed {
             message,
@@ -124,7 +125,8 @@ fn a_replay_begins_with_the_first_message_since_then() {
     );
     assert_eq!(broker.depth(), 2);
     out.clear();
-    broker.resume(at(9), &mut out);
+    broker.set_stopped(ALL, false);
+    broker.replay(at(9), at(9), 0, &mut out);
     assert_eq!(delivered(&out), [(1, 0), (2, 0), (1, 1), (2, 1)]);
 }
 
@@ -169,10 +171,11 @@ fn a_partition_waits_only_for_the_session_of_a_disconnected_consumer() {
     let ms = Duration::from_millis;
     let config = || Config {
         sharing: Sharing::Exclusive { rebalance: ms(50) },
+        session: ms(1_000),
         ..Config::default()
     };
     let with_two = || {
-        let mut broker = Broker::new(config(), [0]).unwrap().with_session(ms(1_000));
+        let mut broker = Broker::new(config(), [0]).unwrap();
         let both = [1, 2].map(|consumer| (Group(0), Consumer(consumer)));
         broker.recover(at(0), both, &mut Vec::new());
         broker
@@ -200,11 +203,10 @@ fn a_failed_message_can_wait_for_the_end_of_its_timeout() {
     let config = Config {
         ack_timeout: Duration::from_millis(30),
         requeue: false,
+        redeliver_at_timeout: true,
         ..Config::default()
     };
-    let mut options = Options::default();
-    options.redeliver_at_timeout = true;
-    let mut broker = Broker::new(config, [0]).unwrap().with_options(options);
+    let mut broker = Broker::new(config, [0]).unwrap();
     let mut out = Vec::new();
     broker.connect(at(0), Group(0), Consumer(1), &mut out);
     let first = publish(&mut broker, at(1), &[0], 0);
@@ -225,11 +227,10 @@ fn a_failed_message_can_wait_for_the_end_of_its_timeout() {
 fn rejections_need_not_count() {
     let config = Config {
         max_deliveries: Some(2),
+        count_rejected: false,
         ..Config::default()
     };
-    let mut options = Options::default();
-    options.count_rejected = false;
-    let mut broker = Broker::new(config, [0]).unwrap().with_options(options);
+    let mut broker = Broker::new(config, [0]).unwrap();
     let mut out = Vec::new();
     broker.connect(at(0), Group(0), Consumer(1), &mut out);
     let mut last = publish(&mut broker, at(0), &[0], 0);
@@ -248,40 +249,34 @@ fn rejections_need_not_count() {
 }
 
 #[test]
-fn a_consumer_that_polls_gets_the_next_messages_when_it_has_answered_for_all() {
+fn a_consumer_that_polls_reads_again_what_it_has_not_committed() {
     let config = Config {
         sharing: Sharing::Exclusive {
-            rebalance: Duration::from_millis(3),
+            rebalance: Duration::ZERO,
         },
-        prefetch: 3,
-        ack_timeout: Duration::from_millis(100),
+        polls: true,
         ..Config::default()
     };
-    let mut options = Options::default();
-    options.polls = true;
-    let mut broker = Broker::new(config, [0]).unwrap().with_options(options);
-    let mut out = Vec::new();
-    broker.connect(at(0), Group(0), Consumer(1), &mut out);
-    let first = publish(&mut broker, at(1), &[0, 1, 2, 3, 4, 5], 0);
-    assert_eq!(delivered(&first), [(0, 1)]);
-    broker.acknowledge(at(10), receipts(&first)[0], &mut out);
-    assert_eq!(delivered(&out), [(1, 1), (2, 1), (3, 1)]);
-    let second = receipts(&out);
-    out.clear();
-    // It fails at the second one, and returns the third.
-    broker.acknowledge(at(30), second[0], &mut out);
-    broker.reject(at(30), second[1], &mut out);
-    assert_eq!(delivered(&out), []);
-    broker.release(at(30), second[2], &mut out);
-    assert_eq!(delivered(&out), [(2, 1), (3, 1), (4, 1)]);
-    let third = receipts(&out);
-    out.clear();
-    // It is too slow, and leaves; its answer does not count any more.
-    assert_eq!(broker.due(), at(130));
-    broker.on_timer(at(130), &mut out);
-    broker.acknowledge(at(131), third[0], &mut out);
-    broker.on_timer(at(133), &mut out);
-    assert_eq!(out, []);
-    broker.connect(at(140), Group(0), Consumer(1), &mut out);
-    assert_eq!(delivered(&out), [(2, 1), (3, 1), (4, 1)]);
+    let mut broker = Broker::new(config, [0]).unwrap();
+    assert_eq!(
+        delivered(&publish(&mut broker, at(1), &[0, 1, 2, 3], 0)),
+        []
+    );
+    let read = |broker: &mut Broker| {
+        let mut out = Vec::new();
+        Position::new(broker, Group(0), 0).read(at(2), Consumer(1), 4, &mut 3, &mut out);
+        out
+    };
+    let first = read(&mut broker);
+    assert_eq!(delivered(&first), [(0, 1), (1, 1), (2, 1)]);
+    // It commits the first, handles the second, and returns the third.
+    let (first, mut out) = (receipts(&first), Vec::new());
+    let mut position = Position::new(&mut broker, Group(0), 0);
+    position.pass(at(2), first[0], &mut out);
+    position.commit(&mut out);
+    position.pass(at(2), first[1], &mut out);
+    broker.release(at(2), first[2], &mut out);
+    assert_eq!(broker.uncommitted(Group(0), 0), 1);
+    Position::new(&mut broker, Group(0), 0).rewind(at(2), false, &mut out);
+    assert_eq!(delivered(&read(&mut broker)), [(1, 1), (2, 1), (3, 1)]);
 }

@@ -7,3 +7,6 @@ mod hand;
 mod naive;
 mod swarm;
 mod world;
+
+/// The set of all groups.
+const ALL: u64 = u64::MAX;

@@ -1,6 +1,7 @@
 //! A broker with one partition and one group, compared with a simple model. The model keeps every message with
 //! its state, and searches all of them for what must be delivered.
 
+use super::ALL;
 use clock::{Duration, Instant};
 use proptest::prelude::*;
 use stormglass_protocol::broker::*;
@@ -163,12 +164,10 @@ fn both(exclusive: bool, prefetch: u32, expire_after: Duration) -> (Broker, Naiv
             factor: 1.0,
             max: BACKOFF,
         },
+        expire_after,
         ..Config::default()
     };
-    let mut options = Options::default();
-    options.expire_after = expire_after;
     let broker = Broker::new(config, [0]).expect("it is in range");
-    let broker = broker.with_options(options);
     let naive = Naive {
         messages: Vec::new(),
         expiries: Vec::new(),
@@ -246,7 +245,8 @@ broker.reject(now, receipt, &mut out)
                     broker.disconnect(now, Group(0), Consumer(member), &mut out);
                 }
                 Step::Crash => {
-                    broker.crash(&mut out);
+                    broker.lose_unwritten(&mut out);
+                    broker.forget_deliveries();
                     for message in 0..naive.messages.len() {
                         if let State::Out { .. } = naive.messages[message].0 {
                             naive.fail(message, State::Waits);
@@ -257,11 +257,12 @@ broker.reject(now, receipt, &mut out)
                 }
                 Step::Stop => {
                     naive.stopped = true;
-                    broker.stop();
+                    broker.set_stopped(ALL, true);
                 }
                 Step::Resume => {
                     naive.stopped = false;
-                    broker.resume(now, &mut out);
+                    broker.set_stopped(ALL, false);
+                    broker.replay(now, now, 0, &mut out);
                 }
             }
             follow(&mut naive, &out, now, &mut receipts)?;

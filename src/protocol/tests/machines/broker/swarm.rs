@@ -43,18 +43,18 @@ pub(crate) fn world(seed: u64, sabotage: Sabotage) -> World {
         idempotent: r.chance(0.5),
         requeue: r.chance(0.5),
         retain,
+        count_rejected: r.chance(0.7),
+        redeliver_at_timeout: r.chance(0.3),
+        expire_after: if r.chance(0.2) {
+            r.millis(100, 3_000)
+        } else {
+            Duration::MAX
+        },
+        protocol: [Protocol::Eager, Protocol::Cooperative][r.below(2) as usize],
+        ..Config::default()
     };
-    let mut options = Options::default();
-    options.count_rejected = r.chance(0.7);
-    options.redeliver_at_timeout = r.chance(0.3);
-    if r.chance(0.2) {
-        options.expire_after = r.millis(100, 3_000);
-    }
-    options.protocol =
-        [Protocol::InTurn, Protocol::Eager, Protocol::Cooperative][r.below(3) as usize];
     let settings = Settings {
         config,
-        options,
         partitions,
         consumers: 1 + r.below(3) as u32,
         producers: 1 + r.below(3) as u32,

@@ -1,6 +1,7 @@
 //! Producers, one broker, and consumers on a network that delays, duplicates and loses messages; consumers and
 //! the broker crash. Deliberate faults are in the host: the state machine is always the real one.
 
+use super::ALL;
 use crate::random::Random;
 use clock::{Duration, Instant};
 use std::collections::{BTreeMap, BTreeSet};
@@ -30,7 +31,6 @@ pub(crate) enum Sabotage {
 #[derive(Clone, Debug)]
 pub(crate) struct Settings {
     pub(crate) config: Config,
-    pub(crate) options: Options,
     pub(crate) partitions: u32,
     pub(crate) consumers: u32,
     pub(crate) producers: u32,
@@ -105,8 +105,8 @@ impl World {
         let broker = Broker::new(hosted, 0..settings.partitions).expect("it is in range");
         let mut world = Self {
             now: Instant::ZERO,
-            broker: broker.with_options(settings.options),
-            checker: Checker::new(settings.config.clone()).with_options(settings.options),
+            broker,
+            checker: Checker::new(settings.config.clone()),
             random: Random::new(seed),
             events: BTreeMap::new(),
             next: 0,
@@ -346,9 +346,9 @@ impl World {
                 }
             }
             Event::Stop => {
-                self.checker.stopped(true);
+                self.checker.set_stopped(ALL, true);
                 if self.settings.sabotage != Sabotage::IgnoresStop {
-                    self.broker.stop();
+                    self.broker.set_stopped(ALL, true);
                 }
                 let delay = self.random.millis(1, 1_000);
                 self.at(delay, Event::Resume);
@@ -356,9 +356,10 @@ impl World {
             Event::Resume => {
                 let from = self.random.below(self.now.as_nanos().max(1));
                 let from = Instant::from_nanos(from);
-                self.ask(|broker, now, out| broker.replay(now, from, out));
-                self.checker.stopped(false);
-                self.ask(|broker, now, out| broker.resume(now, out));
+                self.ask(|broker, now, out| broker.replay(now, from, ALL, out));
+                self.checker.set_stopped(ALL, false);
+                self.broker.set_stopped(ALL, false);
+                self.ask(|broker, now, out| broker.replay(now, from, 0, out));
             }
         }
     }
@@ -394,13 +395,12 @@ impl World {
         if self.random.chance(self.settings.crash) && self.is_up {
             self.crashes += 1;
             (self.is_up, self.life) = (false, self.life + 1);
-            self.ask(|broker, _, out| broker.crash(out));
+            self.broker.forget_deliveries();
+            self.ask(|broker, _, out| broker.lose_unwritten(out));
             if self.settings.sabotage == Sabotage::ForgetsLog {
                 let config = self.settings.config.clone();
                 let empty = Broker::new(config, 0..self.settings.partitions);
-                self.broker = empty
-                    .expect("it is in range")
-                    .with_options(self.settings.options);
+                self.broker = empty.expect("it is in range");
             }
             let delay = self.random.millis(1, 1_000);
             self.at(delay, Event::Recover);

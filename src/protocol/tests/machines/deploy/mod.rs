@@ -2,4 +2,3 @@
 
 mod detect;
 mod rollback;
-mod rollout;

@@ -75,7 +75,12 @@ impl Node for CheckNode {
             Message::Probe(number) => context.sent.push((from, Message::Answer(number))),
             Message::Answer(number) => {
                 let mut out = Vec::new();
-                self.checkers[from as usize].on_answer(number, true, &mut out);
+                self.checkers[from as usize].on_result(
+                    context.now,
+                    number,
+                    ProbeResult::Passed,
+                    &mut out,
+                );
                 Self::act(from as usize, out, context);
             }
         }
@@ -90,7 +95,7 @@ impl Node for CheckNode {
         let checker = &mut self.checkers[instance];
         match timer {
             HealthTimer::Timeout(number) if self.ignores_timeouts => {
-                checker.on_answer(number, true, &mut out);
+                checker.on_result(context.now, number, ProbeResult::Passed, &mut out);
             }
             timer => checker.on_timer(context.now, timer, &mut out),
         }

@@ -69,7 +69,12 @@ impl GossipNode {
             return;
         }
         let own = context.me;
-        let machine: BTreeSet<u32> = self.machine.alive().chain([own]).collect();
+        let machine: BTreeSet<u32> = self
+            .machine
+            .alive_since()
+            .map(|(address, _)| address)
+            .chain([own])
+            .collect();
         assert_eq!(
             self.alive, machine,
             "what was told is what the machine knows"

@@ -32,7 +32,7 @@ fn watch(mut checker: HealthChecker, first: u64, up: impl Fn(u64) -> bool) -> Ve
                     HealthAction::SetTimer(timer, due) => timers.push((due, timer)),
                     HealthAction::Changed(healthy) => changes.push((now, healthy)),
                     HealthAction::Probe(number) if up(now) => {
-                        checker.on_answer(number, true, &mut out);
+                        checker.on_result(at(now), number, ProbeResult::Passed, &mut out);
                     }
                     HealthAction::Probe(_) => {}
                 }
@@ -89,10 +89,10 @@ fn an_answer_to_an_older_probe_says_nothing() {
     checker.on_timer(at(0), HealthTimer::Probe, &mut out);
     assert_eq!(out[0], HealthAction::Probe(8));
     out.clear();
-    checker.on_answer(7, false, &mut out);
+    checker.on_result(at(4), 7, ProbeResult::Unreachable, &mut out);
     checker.on_timer(at(4), HealthTimer::Timeout(9), &mut out);
     assert_eq!(out, []);
-    checker.on_answer(8, false, &mut out);
+    checker.on_result(at(4), 8, ProbeResult::Unreachable, &mut out);
     assert_eq!(out, [HealthAction::Changed(false)]);
 }
 
@@ -222,7 +222,7 @@ fn a_new_registry_is_silent_and_empty() {
     assert!(registry.renew(at(131), 4));
     assert_eq!(registry.instances().collect::<Vec<_>>(), [4]);
     let settled = Registry::new(EUREKA, at(100), s(60)).unwrap().settled();
-    assert!(settled.speaks(at(100)));
+    assert!(settled.serves_list(at(100)));
 }
 
 #[test]

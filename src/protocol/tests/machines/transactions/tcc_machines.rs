@@ -237,7 +237,6 @@ fn a_reservation_is_confirmed_once() {
     assert_eq!(out, wanted);
     assert_eq!(tell(&mut machine, late, ask), says(Message::Confirmed(TXN)));
     assert_eq!(tell(&mut machine, late, Message::Cancel(TXN)), []);
-    assert!(machine.forget(TXN));
 }
 
 #[test]
