@@ -47,8 +47,6 @@
 //! # }
 //! ```
 //!
-//! [`AdmissionLayer`] is the server's side: it admits requests or refuses them.
-//!
 //! # Precision
 //! tokio's timers fire at whole milliseconds since the runtime's start, never early: a back-off of 12.3 ms ends after
 //! 13 ms. Under tokio's paused time, this rounding is the only difference from a simulation with exact timers.
@@ -58,8 +56,6 @@ mod error;
 mod random;
 #[cfg(feature = "tower")]
 mod tower_client;
-#[cfg(feature = "tower")]
-mod tower_server;
 
 pub use classify::{Classify, Results};
 pub use error::Error;
@@ -68,5 +64,3 @@ pub use random::{Draws, Sampler};
 pub use tower_client::{
     BuildError, Builder, Decision, Observer, Policy, PolicyLayer, ResponseFuture,
 };
-#[cfg(feature = "tower")]
-pub use tower_server::{AdmissionLayer, Admit, AdmitFuture, Triage, Unserved};

@@ -52,7 +52,8 @@ pub enum BuildError {
 }
 
 impl PolicyLayer<()> {
-    /// Starts a builder; [`Builder::build`] makes the layer.
+    /// Starts a builder for a policy, such as one of a model or a preset like [`PolicyConfig::resilience4j`].
+    /// [`Builder::build`] makes the layer.
     pub fn builder(config: PolicyConfig) -> Builder {
         Builder {
             config,

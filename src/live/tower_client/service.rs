@@ -32,21 +32,6 @@ impl<S, C> Policy<S, C> {
     pub fn breakers(&self) -> Option<(u32, u32)> {
         self.shared.breakers()
     }
-
-    /// The inner service.
-    pub fn get_ref(&self) -> &S {
-        &self.inner
-    }
-
-    /// The inner service.
-    pub fn get_mut(&mut self) -> &mut S {
-        &mut self.inner
-    }
-
-    /// The inner service.
-    pub fn into_inner(self) -> S {
-        self.inner
-    }
 }
 
 impl<S: Clone, C> Clone for Policy<S, C> {

@@ -1,5 +1,4 @@
 //! The crate as a live service uses it. `cargo test --workspace --test live fidelity` runs one module.
 
-mod admission;
 mod fidelity;
 mod policies;
