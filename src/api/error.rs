@@ -237,7 +237,7 @@ pub(crate) fn diagnostics(of_model: &[model::Diagnostic]) -> Vec<Diagnostic> {
     of_model.iter().map(diagnostic).collect()
 }
 
-/// The released messages of `model` and `study` name flags; requests have keys of the same names.
+/// The messages of `model` and `study` name flags; requests have keys of the same names.
 fn without_flags(message: &str) -> String {
     let message = message.replace("`stormglass run FILE --format json`", "a run");
     let keys = ["set", "out", "split", "warmup", "replications"];

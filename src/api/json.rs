@@ -12,7 +12,7 @@ use std::path::PathBuf;
 
 /// Declares a type for some requests, and one for their results.
 macro_rules! questions {
-    ($vis:vis $requests:ident, $results:ident; $($name:ident($request:ty) $(=> $_module:ident::$_record:ident $_shown:tt)?,)*) => {
+    ($vis:vis $requests:ident, $results:ident; $($name:ident($request:ty),)*) => {
         /// Any request. Its JSON has one key, the name of the question: `{"run": {"seed": 2}}`.
         #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
         #[serde(rename_all = "snake_case")]
@@ -42,7 +42,7 @@ macro_rules! questions {
                 match self { $(Self::$name(result) => Render::page(&**result, style),)* }
             }
 
-            fn markdown(&self) -> Option<String> {
+            fn markdown(&self) -> String {
                 match self { $(Self::$name(result) => Render::markdown(&**result),)* }
             }
 
@@ -57,13 +57,39 @@ macro_rules! questions {
     };
 }
 
-with_questions!(questions, pub Request, AnyResult;);
+questions! {
+    pub Request, AnyResult;
+    Check(CheckRequest),
+    Run(RunRequest),
+    Replay(ReplayRequest),
+    Explain(ExplainRequest),
+    Trace(TraceRequest),
+    Compare(CompareRequest),
+    Sweep(SweepRequest),
+    Capacity(CapacityRequest),
+    Size(SizeRequest),
+    Tune(TuneRequest),
+    Weakest(WeakestRequest),
+    Review(ReviewRequest),
+    Stability(StabilityRequest),
+    Fit(FitRequest),
+    Validate(ValidateRequest),
+    Import(ImportRequest),
+    Export(ExportRequest),
+    New(NewRequest),
+    Outline(OutlineRequest),
+    Edit(EditRequest),
+    Complete(CompleteRequest),
+    View(ViewRequest),
+    Cures(CuresRequest),
+    Proof(ProofRequest),
+    Tables(TablesRequest),
+}
 
 questions! {
     PageRequest, PageResult;
     Run(RunRequest),
     Compare(CompareRequest),
-    Rank(RankRequest),
     Capacity(CapacityRequest),
     Size(SizeRequest),
     Weakest(WeakestRequest),
@@ -78,13 +104,6 @@ questions! {
     Review(ReviewRequest),
     Export(ExportRequest),
     Tables(TablesRequest),
-}
-
-impl AnyResult {
-    /// For its page, files and report.
-    pub fn render(&self) -> &dyn Render {
-        self
-    }
 }
 
 /// A request, and what it adds to the project.
@@ -185,7 +204,7 @@ impl Project {
         let files = wanted(Part::Files).map(files).transpose()?;
         Ok(Reply::Answered {
             page: wanted(Part::Page).map(|it| it.page(&Style::default())),
-            markdown: wanted(Part::Markdown).and_then(Render::markdown),
+            markdown: wanted(Part::Markdown).map(Render::markdown),
             report: wanted(Part::Report).and_then(|it| it.report(None)),
             files: files.into_iter().flatten().filter_map(as_text).collect(),
             answer,

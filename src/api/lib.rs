@@ -6,10 +6,8 @@
 //!
 //! Work runs on the current rayon pool. Without the feature `files`, nothing touches a disk or a clock.
 //!
-//! Each command has a request type; start from its `default()`. [`RankRequest`] is `compare`, of which [`CompareRequest`]
-//! has only the pairs, and [`ChangeRequest`] is `compare --under-faults`. Values are parsed from the same text as on the
-//! command line. In JSON, the command `explain` is the request `diagnose`, and a binary file is `{"base64": …}`. Use a
-//! new [`Progress`] for each request.
+//! Each command has one request, which is named after it; start from its `default()`. Values are parsed from the same text
+//! as on the command line. In JSON, a binary file is `{"base64": …}`. Use a new [`Progress`] for each request.
 //!
 //! `ask` is short for `request.prepare(&project)?.answer(&progress)`. To save results as a command does, call
 //! `job.destination.open` between the two steps, and `disk::Saved::save` afterwards.
@@ -23,7 +21,7 @@
 pub mod disk;
 mod error;
 mod json;
-pub mod limits;
+mod limits;
 mod measured;
 mod project;
 mod question;
@@ -54,18 +52,3 @@ pub const STARTER: [(&str, &str); 2] = [
     ("model.yaml", include_str!("starter/model.yaml")),
     ("experiment.yaml", include_str!("starter/experiment.yaml")),
 ];
-
-/// Which libraries or plugins decide in the models of a job, as sentences.
-pub fn real_code<R>(job: &crate::Job<R>) -> impl Iterator<Item = &String> {
-    job.real_code.iter()
-}
-
-/// The same for the cells of a sweep.
-pub fn real_code_of_sweep(sweep: &crate::PlannedSweep) -> impl Iterator<Item = &String> {
-    sweep.real_code.iter()
-}
-
-/// A comparison as tables for a paper.
-pub fn comparison_latex(result: &crate::RankedComparison) -> report::Latex {
-    result.latex()
-}

@@ -4,27 +4,27 @@ use crate::Error;
 use std::ops::RangeInclusive;
 
 /// Replications, where one is enough.
-pub const REPLICATIONS: RangeInclusive<i64> = 1..=1_000_000;
+pub(crate) const REPLICATIONS: RangeInclusive<i64> = 1..=1_000_000;
 /// Replications, where an interval is needed.
-pub const REPLICATIONS_FOR_INTERVAL: RangeInclusive<i64> = 2..=1_000_000;
+pub(crate) const REPLICATIONS_FOR_INTERVAL: RangeInclusive<i64> = 2..=1_000_000;
 /// Replications of each model that a fit tries.
-pub const FIT_REPLICATIONS: RangeInclusive<i64> = 2..=10_000;
+pub(crate) const FIT_REPLICATIONS: RangeInclusive<i64> = 2..=10_000;
 /// Settings that a tuning tries.
-pub const SETTINGS: RangeInclusive<i64> = 1..=2_000;
+pub(crate) const SETTINGS: RangeInclusive<i64> = 1..=2_000;
 /// Parts of a run.
-pub const PARTS: RangeInclusive<i64> = 1..=10_000;
+pub(crate) const PARTS: RangeInclusive<i64> = 1..=10_000;
 /// Traced requests of each kind.
-pub const TRACES: RangeInclusive<i64> = 0..=1000;
+pub(crate) const TRACES: RangeInclusive<i64> = 0..=1000;
 /// Extra loads of a latency curve.
-pub const CURVE_POINTS: RangeInclusive<i64> = 0..=1000;
+pub(crate) const CURVE_POINTS: RangeInclusive<i64> = 0..=1000;
 /// Loads at which recovery is tried.
-pub const STABILITY_POINTS: RangeInclusive<i64> = 1..=1000;
+pub(crate) const STABILITY_POINTS: RangeInclusive<i64> = 1..=1000;
 /// Faults that happen together.
-pub const FAULTS_IN_A_SET: RangeInclusive<i64> = 1..=6;
+pub(crate) const FAULTS_IN_A_SET: RangeInclusive<i64> = 1..=6;
 /// Services of a synthetic model.
-pub const SERVICES: RangeInclusive<i64> = 1..=10_000;
+pub(crate) const SERVICES: RangeInclusive<i64> = 1..=10_000;
 /// Workers of an imported service.
-pub const WORKERS: RangeInclusive<i64> = 1..=u32::MAX as i64;
+pub(crate) const WORKERS: RangeInclusive<i64> = 1..=u32::MAX as i64;
 
 /// Refuses a number of a request that is out of its range.
 pub(crate) fn check(

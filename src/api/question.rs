@@ -27,7 +27,7 @@ pub struct Job<R> {
     /// Whether it can use more than one thread.
     pub is_parallel: bool,
     /// Which libraries or plugins decide in its models, as sentences.
-    pub(crate) real_code: BTreeSet<String>,
+    pub real_code: BTreeSet<String>,
     work: Box<Work<R>>,
 }
 
@@ -43,6 +43,8 @@ pub struct Destination {
     pub from: Vec<String>,
     /// The text of the model, if that is saved with the result.
     pub model: Option<String>,
+    /// Whether it is the verdict on a change, whose folder has other files than that of any other comparison.
+    pub is_under_faults: bool,
 }
 
 /// A result, and how far it can be trusted.
@@ -128,7 +130,7 @@ impl<R: 'static> Job<R> {
     }
 
     pub(crate) fn map<T: 'static>(self, change: impl FnOnce(R) -> T + Send + 'static) -> Job<T> {
-        let work = move |progress: &Progress| Ok((self.work)(progress)?.map_once(change));
+        let work = move |progress: &Progress| Ok((self.work)(progress)?.map(change));
         Job {
             is_parallel: self.is_parallel,
             real_code: self.real_code,
@@ -142,7 +144,7 @@ impl Destination {
         Self {
             name,
             from: vec![file.display().to_string()],
-            model: None,
+            ..Self::default()
         }
     }
 }
@@ -164,8 +166,14 @@ impl<R> Answer<R> {
     }
 
     /// The same answer with its result changed.
-    pub fn map<T>(self, change: fn(R) -> T) -> Answer<T> {
-        self.map_once(change)
+    pub fn map<T>(self, change: impl FnOnce(R) -> T) -> Answer<T> {
+        Answer {
+            result: change(self.result),
+            warnings: self.warnings,
+            stopped: self.stopped,
+            precise: self.precise,
+            violations: self.violations,
+        }
     }
 
     /// An answer like this one, with another result.
@@ -173,16 +181,6 @@ impl<R> Answer<R> {
         Answer {
             result,
             warnings: self.warnings.clone(),
-            stopped: self.stopped,
-            precise: self.precise,
-            violations: self.violations,
-        }
-    }
-
-    fn map_once<T>(self, change: impl FnOnce(R) -> T) -> Answer<T> {
-        Answer {
-            result: change(self.result),
-            warnings: self.warnings,
             stopped: self.stopped,
             precise: self.precise,
             violations: self.violations,

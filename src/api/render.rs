@@ -1,11 +1,9 @@
 //! Results for people: a page of text, tables and charts, and an HTML report.
 
-use crate::questions::with_questions;
 use crate::{Error, File, Style};
 use report::{About, code_block};
 use study::Replay;
-use study::explain::Explanation;
-use study::folder::SavedResult;
+use study::review::Review;
 use study::trace::record::Traces;
 
 /// A result that can be shown.
@@ -13,10 +11,9 @@ pub trait Render {
     /// A summary as text: what the command prints.
     fn page(&self, style: &Style) -> String;
 
-    /// The summary as Markdown, for a pull request; by default the page as a block of code. Every result of this crate
-    /// has one.
-    fn markdown(&self) -> Option<String> {
-        Some(code_block("text", &self.page(&Style::default())) + "\n")
+    /// The summary as Markdown, for a pull request; by default the page as a block of code.
+    fn markdown(&self) -> String {
+        code_block("text", &self.page(&Style::default())) + "\n"
     }
 
     /// Its tables (CSV, Parquet) and charts (SVG, PNG).
@@ -33,23 +30,16 @@ pub trait Render {
     }
 }
 
-pub(crate) fn html(result: &SavedResult, title: Option<&str>, manifest: Option<String>) -> String {
-    let title = title.map(str::to_owned);
-    report::html(result, &About { title, manifest })
-}
-
-/// The results of searches, which have a page, files and a report.
-macro_rules! searches {
-    ($($name:ident($request:ty) $(=> $module:ident::$record:ident
-        [$page:ident, $document:ident, $files:ident, $html:ident])?,
-    )*) => {$($(
-        impl Render for study::$module::$record {
+/// Results whose one document is their page, their Markdown and their report.
+macro_rules! documents {
+    ($($record:ty: $document:ident, $files:ident;)*) => {$(
+        impl Render for $record {
             fn page(&self, style: &Style) -> String {
-                report::$page(self, style)
+                report::$document(self).page(style)
             }
 
-            fn markdown(&self) -> Option<String> {
-                Some(report::$document(self).markdown())
+            fn markdown(&self) -> String {
+                report::$document(self).markdown()
             }
 
             fn files(&self) -> Result<Vec<File>, Error> {
@@ -57,22 +47,45 @@ macro_rules! searches {
             }
 
             fn report(&self, title: Option<&str>) -> Option<String> {
-                let (title, manifest) = (title.map(str::to_owned), None);
-                Some(report::$html(self, &About { title, manifest }))
+                Some(report::$document(self).html(&About::titled(title)))
             }
         }
-    )?)*};
+    )*};
 }
 
-with_questions!(searches);
+documents! {
+    study::compare::Comparison: compare_document, compare_files;
+    study::change::Change: change_document, change_files;
+    study::size::Size: size_document, size_files;
+    study::tune::Tune: tune_document, tune_files;
+    study::stability::Stability: stability_document, stability_files;
+}
+
+impl Render for Review {
+    fn page(&self, style: &Style) -> String {
+        report::review_page(self, style)
+    }
+
+    fn markdown(&self) -> String {
+        report::review_document(self).markdown()
+    }
+
+    fn files(&self) -> Result<Vec<File>, Error> {
+        Ok(report::review_files(self)?)
+    }
+
+    fn report(&self, title: Option<&str>) -> Option<String> {
+        Some(report::review_html(self, &About::titled(title)))
+    }
+}
 
 impl Render for Traces {
     fn page(&self, style: &Style) -> String {
         report::trace_page(self, style)
     }
 
-    fn markdown(&self) -> Option<String> {
-        Some(report::trace_document(self).markdown())
+    fn markdown(&self) -> String {
+        report::trace_document(self).markdown()
     }
 
     fn files(&self) -> Result<Vec<File>, Error> {
@@ -80,26 +93,12 @@ impl Render for Traces {
     }
 }
 
-impl Render for Explanation {
-    fn page(&self, style: &Style) -> String {
-        report::text::explanation(self, style)
-    }
-
-    fn markdown(&self) -> Option<String> {
-        Some(report::text::explanation_document(self).markdown())
-    }
-
-    fn files(&self) -> Result<Vec<File>, Error> {
-        Ok(report::text::cure_files(self))
-    }
-}
-
 impl Render for Replay {
     fn page(&self, style: &Style) -> String {
-        report::text::replay(self, style)
+        report::replay_document(self).page(style)
     }
 
-    fn markdown(&self) -> Option<String> {
-        Some(report::text::replay_document(self).markdown())
+    fn markdown(&self) -> String {
+        report::replay_document(self).markdown()
     }
 }

@@ -6,16 +6,18 @@
 /// unless it is a `bool`, an `Option` or a `Vec`. After its comment it may have, in this order:
 /// - `#[arg(…)]`: settings of clap, such as `value_name`;
 /// - `#[range(…)]`: the limits of a whole number, which `check_ranges` enforces.
+///
+/// Keys that have no flag follow after `and without flags`.
 macro_rules! request {
     ($(#[$about:meta])* $name:ident with flags {$(
         $(#[doc = $help:tt])*
         $(#[arg($($setting:tt)*)])?
         $(#[range($range:expr)])?
         $key:ident: $type:ty $(= $default:expr)?,
-    )*}) => {
+    )*} $(and without flags {$($(#[doc = $other_help:tt])* $other:ident: $other_type:ty,)*})?) => {
         request! {
-            $(#[$about])*
             #[cfg_attr(feature = "flags", derive(clap::Args))]
+            $(#[$about])*
             $name {$(
                 $(#[doc = $help])*
                 #[cfg_attr(feature = "flags", arg(
@@ -25,11 +27,16 @@ macro_rules! request {
                     $(, $($setting)*)?
                 ))]
                 $key: $type $(= $default)?,
-            )*}
+            )* $($(
+                $(#[doc = $other_help])*
+                #[cfg_attr(feature = "flags", arg(skip))]
+                $other: $other_type,
+            )*)?}
         }
 
         impl $name {
-            fn check_ranges(&self) -> Result<(), $crate::Error> {
+            #[allow(dead_code, reason = "some requests have no range")]
+            pub(super) fn check_ranges(&self) -> Result<(), $crate::Error> {
                 $($($crate::limits::check(stringify!($key), self.$key, $range)?;)?)*
                 Ok(())
             }

@@ -5,13 +5,10 @@ use crate::terminal;
 use api::{Project, Render};
 use clap::Arg;
 use clap::ValueEnum;
-use clap::builder::{
-    PathBufValueParser, PossibleValue, PossibleValuesParser, RangedI64ValueParser, TypedValueParser,
-};
+use clap::builder::{PathBufValueParser, PossibleValue, PossibleValuesParser, TypedValueParser};
 use model::{LoadLevel, Set};
 use report::Latex;
 use serde::Serialize;
-use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 
 /// New values for the model, by their paths, and the plugins that it needs.
@@ -67,25 +64,6 @@ fn load(text: &str) -> Result<Set, String> {
     Ok(Set::new("run.load", text))
 }
 
-/// Changes of the model.
-#[derive(clap::Args, Clone, Debug)]
-pub(crate) struct Changes {
-    #[command(flatten)]
-    pub(crate) values: Values,
-
-    /// Random seed [default: the model's].
-    #[arg(long, value_name = "N")]
-    pub(crate) seed: Option<u64>,
-}
-
-/// Whether other values than the assumed ones are tried.
-#[derive(clap::Args, Clone, Copy, Debug)]
-pub(crate) struct Assumptions {
-    /// Use the assumed values as they are, and skip the sensitivity check of their ranges.
-    #[arg(long)]
-    pub(crate) as_assumed: bool,
-}
-
 /// How many threads work.
 #[derive(clap::Args, Clone, Copy, Debug)]
 pub(crate) struct Threads {
@@ -126,7 +104,7 @@ impl Format {
         match self {
             Self::Text => terminal::print(&result.page(&terminal::style())),
             Self::Json => terminal::print_json(&study::to_json(result)),
-            Self::Markdown => terminal::print(&result.markdown().unwrap_or_default()),
+            Self::Markdown => terminal::print(&result.markdown()),
             Self::Latex => unreachable!("a command that offers LaTeX prints it"),
         }
     }
@@ -149,11 +127,6 @@ pub(crate) fn print_latex(latex: &Latex) {
     for warning in &latex.warnings {
         terminal::eprint(&format!("warning: {warning}\n"));
     }
-}
-
-/// A whole number in a range of `api::limits`.
-pub(crate) fn number(range: RangeInclusive<i64>) -> RangedI64ValueParser<u32> {
-    clap::value_parser!(u32).range(range)
 }
 
 /// Makes `-` among traces and configuration files mean standard input.

@@ -19,9 +19,8 @@ pub(crate) struct CheckArgs {
     #[arg(long)]
     strict: bool,
 
-    /// Also list the zone and the node of every instance.
-    #[arg(long)]
-    places: bool,
+    #[command(flatten)]
+    request: CheckRequest,
 
     #[command(flatten)]
     values: Values,
@@ -48,9 +47,7 @@ pub(crate) fn check(args: CheckArgs) -> Result<Exit, Exit> {
     let (mut mistakes, mut has_failed) = (String::new(), false);
     for file in &args.files {
         let project = args.values.project(file);
-        let mut request = CheckRequest::default();
-        request.places = args.places;
-        let answer = project.ask(request, &Progress::new())?;
+        let answer = project.ask(args.request.clone(), &Progress::new())?;
         let mut found = answer.result;
         let is_advisory =
             |warning: &api::Diagnostic| warning.origin().is_some_and(model::is_advisory);

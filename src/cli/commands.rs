@@ -2,8 +2,7 @@
 
 use crate::args::{Sets, Values};
 use crate::exit::Exit;
-use crate::search::{CapacityArgs, WeakestArgs};
-use crate::search::{Search, file};
+use crate::search::{CapacityArgs, Search, file};
 use crate::{
     check, compare, explain, export, fit, import, manual, merge, new, report, run, schema,
 };
@@ -172,7 +171,7 @@ Examples:
   stormglass weakest shop.yaml --kinds refusing --places instance,zone
   stormglass weakest shop.yaml --kinds surge,slow --load 2x
   stormglass weakest shop.yaml --set 'failure_rates.instance.refusing={mtbf: 90d, mttr: 1h}'")]
-    Weakest(WeakestArgs),
+    Weakest(Search<api::WeakestRequest>),
     /// Write a capacity review: how long capacity lasts, and what to buy.
     ///
     /// Prints a summary, and writes slides, an HTML report and a patch of the model. Each recommended change was
@@ -246,16 +245,16 @@ impl Command {
             Self::Report(args) => report::report(args),
             Self::Ui(args) => ui::ui(&args),
             Self::Trace(args) => trace::trace(args),
-            Self::Compare(args) => compare::compare(&args),
+            Self::Compare(args) => compare::compare(args),
             Self::Sweep(args) => sweep::sweep(args),
             Self::Merge(args) => merge::merge(args),
             Self::Capacity(args) => args.run(),
             Self::Size(search) => search.run(Values::project),
             Self::Tune(search) => search.run(Values::experiment),
-            Self::Weakest(args) => args.run(),
+            Self::Weakest(search) => search.run(Values::project),
             Self::Review(search) => search.run(Values::project),
             Self::Stability(search) => search.run(Sets::project),
-            Self::Validate(args) => validate::validate(&args),
+            Self::Validate(args) => validate::validate(args),
             Self::Fit(args) => fit::fit(args),
             Self::Schema { of } => schema::print(&of),
             Self::Completions { shell } => manual::completions(shell),

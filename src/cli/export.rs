@@ -6,8 +6,11 @@ use crate::{terminal, work};
 use api::{ExportRequest, Render};
 use std::path::PathBuf;
 
+const RENDERED: &str = "What the import read from standard input, such as the output of `helm template`. `-` is standard input";
+
 /// Options of `export`.
 #[derive(clap::Args, Debug)]
+#[command(mut_arg("rendered", |flag| flag.value_parser(input_file()).help(RENDERED)))]
 #[command(after_help = "\
 Examples:
   stormglass export shop.yaml --set policies.to-catalog.timeout=2s | git apply
@@ -17,21 +20,12 @@ pub(crate) struct ExportArgs {
     #[arg(value_name = "MODEL.yaml", value_parser = input_file())]
     file: PathBuf,
 
-    /// The folder of the import, outside of which nothing is read [default: the current one, or the model's].
-    #[arg(long, value_name = "DIR")]
-    folder: Option<PathBuf>,
-
-    /// What the import read from standard input, such as the output of `helm template`. `-` is standard input.
-    #[arg(long, value_name = "FILE", value_parser = input_file())]
-    rendered: Option<PathBuf>,
+    #[command(flatten)]
+    request: ExportRequest,
 
     /// Print the `transformers` of a kustomization for rendered manifests instead.
     #[arg(long, conflicts_with_all = ["k6", "format"])]
     kustomize: bool,
-
-    /// Print a load test for k6 instead, whose thresholds are the predicted metrics.
-    #[arg(long, conflicts_with_all = ["folder", "rendered"])]
-    k6: bool,
 
     /// What to print.
     #[arg(long, value_enum, default_value_t = Format::Text)]
@@ -46,13 +40,8 @@ pub(crate) struct ExportArgs {
 
 /// Prints the diff, the patches or the script. What they change, and what they cannot, goes to standard error.
 pub(crate) fn export(args: ExportArgs) -> Result<Exit, Exit> {
-    let mut request = ExportRequest::default();
-    (request.folder, request.rendered, request.k6) = (args.folder, args.rendered, args.k6);
-    let answer = work::ask(
-        &args.values.project(&args.file),
-        request,
-        args.threads.threads,
-    )?;
+    let project = args.values.project(&args.file);
+    let answer = work::ask(&project, args.request, args.threads.threads)?;
     let (result, files) = (&answer.result, &answer.result.files);
     if answer.stopped {
         return Ok(Exit::Interrupted(None));

@@ -19,23 +19,12 @@ impl Output {
         request: Q,
         threads: Option<u16>,
     ) -> Result<Exit, Exit> {
-        Ok(Exit::after(&self.answer(project, request, threads)?))
-    }
-
-    /// The same for a command whose exit code depends on it.
-    pub(crate) fn answer<Q: Question<Result: Saved + Send + 'static>>(
-        &self,
-        project: &Project,
-        request: Q,
-        threads: Option<u16>,
-    ) -> Result<Answer<Q::Result>, Exit> {
-        self.answer_and_print(project, request, threads, |result| {
-            self.format.print(result)
-        })
+        let print = |result: &Q::Result| self.format.print(result);
+        Ok(Exit::after(&self.answer(project, request, threads, print)?))
     }
 
     /// The same for a command that prints the result in its own way.
-    pub(crate) fn answer_and_print<Q: Question<Result: Saved + Send + 'static>>(
+    pub(crate) fn answer<Q: Question<Result: Saved + Send + 'static>>(
         &self,
         project: &Project,
         request: Q,
@@ -109,7 +98,7 @@ pub(crate) fn save(
 ) -> Result<(), Exit> {
     save_and(result, files, out_dir, |folder, names| {
         if format == Format::Text {
-            terminal::print(&report::text::files(folder, names, &terminal::style()));
+            terminal::print(&report::file_list(folder, names, &terminal::style()));
         }
     })
 }

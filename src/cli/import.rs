@@ -1,18 +1,19 @@
 //! `stormglass import`: a model of files that people have.
 
-use crate::args::{Format, number, with_stdin};
+use crate::args::{Format, with_stdin};
 use crate::exit::Exit;
 use crate::prometheus::{PrometheusArgs, is_address};
 use crate::{interrupt, messages, terminal, work};
-use api::{ImportRequest, Project, Rate, Render, Set, Written, limits};
+use api::{ImportRequest, Project, Render};
 use import::NamedMetric;
 use std::fs;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
-use study::{TimeLimit, shell_line};
+use study::shell_line;
 
 /// Options of `import`.
 #[derive(clap::Args, Debug)]
+#[command(mut_arg("metrics", |flag| flag.value_parser(metric)))]
 #[command(after_help = "\
 Examples:
   stormglass import traces.json kubernetes/ --rate 200/s --out shop.yaml
@@ -33,39 +34,8 @@ pub(crate) struct ImportArgs {
     #[arg(long, value_name = "MODEL.yaml")]
     out: Option<PathBuf>,
 
-    /// Total request rate of all workloads, such as `200/s`; sampled traces do not show it.
-    #[arg(long, value_name = "RATE")]
-    rate: Option<Written<Rate>>,
-
-    /// Concurrent requests per instance, for services whose files do not say.
-    #[arg(long, value_name = "N", value_parser = number(limits::WORKERS))]
-    workers: Option<u32>,
-
-    /// Read only this namespace of Kubernetes; may be repeated [default: all].
-    #[arg(long, value_name = "NAME", value_delimiter = ',')]
-    namespace: Vec<String>,
-
-    /// The histogram that times the requests, and what its labels mean, such as `shop_latency,route=action,unit=ms`; by
-    /// default it is found by type, unit and labels.
-    #[arg(long, value_name = "NAME", value_parser = metric)]
-    metric: Vec<(String, NamedMetric)>,
-
-    /// The service that a name in code stands for, such as `paymentCB=payment` for an instance of Resilience4j.
-    /// `order/paymentCB=payment` applies to one caller, and `paymentCB=all` to all calls.
-    #[arg(long, value_name = "NAME=SERVICE")]
-    alias: Vec<String>,
-
-    /// A value of the model that you know, such as `zones.vm.cores=1`; it applies before anything is derived.
-    #[arg(long, value_name = "PATH=VALUE")]
-    set: Vec<Written<Set>>,
-
-    /// Stop checking the model after this time, such as `30s`; the range of its capacity is found in any case.
-    #[arg(long, value_name = "TIME")]
-    time: Option<Written<TimeLimit>>,
-
-    /// List all questions, and all that was left out or guessed.
-    #[arg(long, alias = "notes")]
-    verbose: bool,
+    #[command(flatten)]
+    request: ImportRequest,
 
     /// What to print; `json` and `markdown` have all questions and notes, and only `json` has the model, too.
     #[arg(long, value_enum, default_value_t = Format::Text)]
@@ -75,25 +45,24 @@ pub(crate) struct ImportArgs {
     prometheus: PrometheusArgs,
 }
 
-fn metric(text: &str) -> Result<(String, NamedMetric), String> {
-    Ok((text.to_owned(), text.parse()?))
+/// Refuses a metric before Prometheus is asked for it.
+fn metric(text: &str) -> Result<String, String> {
+    text.parse::<NamedMetric>().map(|_| text.to_owned())
 }
 
 /// Reads the files and writes or prints the model, and checks it. What it lacks goes to standard error.
 pub(crate) fn import(args: ImportArgs) -> Result<Exit, Exit> {
+    let verbose = args.request.verbose;
     let out = args.out.as_deref().filter(|out| out.as_os_str() != "-");
     let existing = out.filter(|out| out.symlink_metadata().is_ok());
     // The same command with `--verbose` added finds its own model there.
-    if let Some(out) = existing.filter(|out| !args.verbose || !out.is_file()) {
+    if let Some(out) = existing.filter(|out| !verbose || !out.is_file()) {
         return Err(exists(out));
     }
-    let (metrics, named): (_, Vec<_>) = args.metric.into_iter().unzip();
+    let mut request = args.request;
+    let named = Vec::from_iter(request.metrics.iter().filter_map(|text| text.parse().ok()));
     let answers = args.prometheus.fetch(&args.files, &named)?;
-    let mut request = ImportRequest::default();
-    request.metrics = metrics;
-    request.aliases = args.alias;
-    request.verbose = args.verbose || args.format == Format::Json;
-    (request.set, request.time) = (args.set, args.time);
+    request.verbose |= args.format == Format::Json;
     request.name = out
         .map(Path::to_owned)
         .or(is_address(&args.files[0]).then(|| "imported".into()));
@@ -112,9 +81,6 @@ pub(crate) fn import(args: ImportArgs) -> Result<Exit, Exit> {
         .fold(project, |project, (name, content)| {
             project.with_file(name, content)
         });
-    request.rate = args.rate;
-    request.workers = args.workers;
-    request.namespaces = args.namespace;
     let job = work::prepare(&project, request)?;
     let model = job.destination.model.clone().unwrap_or_default();
     if let (Some(out), None) = (out, existing) {
@@ -151,7 +117,7 @@ pub(crate) fn import(args: ImportArgs) -> Result<Exit, Exit> {
             terminal::print(&format!("{done} {out}\n{lines}\nnext: {next}\n"));
         }
     }
-    for note in notes.iter().filter(|_| args.verbose) {
+    for note in notes.iter().filter(|_| verbose) {
         messages::note(&format!("{}: {}", note.about, note.text));
     }
     Ok(Exit::after(&answer))

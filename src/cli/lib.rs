@@ -1,5 +1,4 @@
 //! The program `stormglass`: reads arguments, asks `api`, prints, and ends with an exit code.
-//!
 //! This crate is a part of the program, and not meant for other programs: use `stormglass-api`.
 
 mod args;

@@ -1,11 +1,9 @@
 //! `stormglass new`: a commented model and an experiment to start from, or a large synthetic model.
 
-use crate::args::number;
 use crate::exit::Exit;
 use crate::files::write_new;
 use crate::terminal;
-use api::{Progress, Project, STARTER, SyntheticRequest, limits};
-use clap::ValueEnum;
+use api::{NewRequest, Progress, Project, STARTER};
 use std::fs;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
@@ -23,67 +21,32 @@ pub(crate) struct NewArgs {
     #[arg(required_unless_present = "like")]
     dir: Option<PathBuf>,
 
-    /// Create a synthetic model instead, with a call graph like that of a real system.
-    #[arg(long, value_enum, value_name = "SYSTEM")]
-    like: Option<KnownSystem>,
-
-    /// Number of services of the synthetic model, from 1 to 10000.
-    #[arg(long, value_name = "N", requires = "like", default_value_t = SyntheticRequest::default().services,
-          value_parser = number(limits::SERVICES))]
-    services: u32,
-
-    /// Seed of the call graph: the same number gives the same model on every machine.
-    #[arg(long, value_name = "N", requires = "like", default_value_t = SyntheticRequest::default().seed)]
-    seed: u64,
+    #[command(flatten)]
+    request: NewRequest,
 }
 
-/// A real system with published statistics.
-#[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
-enum KnownSystem {
-    /// Alibaba's microservices, from the traces of 2021 and 2022.
-    Alibaba,
-}
-
-/// Writes the files of a new model.
-pub(crate) fn new(args: NewArgs) -> Result<Exit, Exit> {
-    match (args.like, &args.dir) {
-        (Some(KnownSystem::Alibaba), dir) => {
-            let usual = || PathBuf::from(format!("alibaba-{}", args.services));
-            synthetic(&dir.clone().unwrap_or_else(usual), &args)
-        }
-        (None, Some(dir)) => starter(dir),
-        (None, None) => unreachable!("the folder is required without `--like`"),
+/// Writes the files of a new model, or none when one of them exists.
+pub(crate) fn new(NewArgs { dir, request }: NewArgs) -> Result<Exit, Exit> {
+    let dir = dir.unwrap_or_else(|| format!("alibaba-{}", request.services).into());
+    if request.like.is_some() && dir.symlink_metadata().is_ok() {
+        return Err(exists(&dir, ": name a folder that does not exist"));
     }
-}
-
-/// Writes the starter's files, or none when one of them exists.
-fn starter(dir: &Path) -> Result<Exit, Exit> {
     let [model, experiment] = STARTER.map(|(name, _)| dir.join(name));
     for path in [&model, &experiment] {
         if path.symlink_metadata().is_ok() {
             return Err(exists(path, ""));
         }
     }
-    fs::create_dir_all(dir).map_err(|error| unwritable(dir, &error))?;
-    for (path, (_, text)) in [&model, &experiment].into_iter().zip(STARTER) {
-        write(path, text)?;
+    fs::create_dir_all(&dir).map_err(|error| unwritable(&dir, &error))?;
+    let texts = Project::default().ask(request, &Progress::new())?.result;
+    write(&model, &texts.model)?;
+    match texts.experiment {
+        Some(text) => {
+            write(&experiment, &text)?;
+            to_run(&[("run", &model), ("sweep", &experiment)]);
+        }
+        None => to_run(&[("run", &model)]),
     }
-    to_run(&[("run", &model), ("sweep", &experiment)]);
-    Ok(Exit::Done)
-}
-
-/// Writes a synthetic model into a new folder.
-fn synthetic(dir: &Path, args: &NewArgs) -> Result<Exit, Exit> {
-    if dir.symlink_metadata().is_ok() {
-        return Err(exists(dir, ": name a folder that does not exist"));
-    }
-    fs::create_dir_all(dir).map_err(|error| unwritable(dir, &error))?;
-    let model = dir.join("model.yaml");
-    let mut request = SyntheticRequest::default();
-    (request.services, request.seed) = (args.services, args.seed);
-    let answer = Project::default().ask(request, &Progress::new())?;
-    write(&model, &answer.result.model)?;
-    to_run(&[("run", &model)]);
     Ok(Exit::Done)
 }
 

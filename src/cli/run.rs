@@ -1,17 +1,13 @@
 //! `stormglass run`: simulates a model, prints a page or JSON, and writes the files of the result.
 
-use crate::args::{Assumptions, Changes, Format, Output, Threads, input_file, number};
+use crate::args::{Format, Output, Threads, Values, input_file};
 use crate::exit::Exit;
 use crate::files::{folder_of, save, save_and};
 use crate::program::program;
 use crate::{terminal, work};
-use api::{
-    Answer, Project, Render, ReplayRequest, RunRequest, RunResult, ScenariosRequest, limits,
-};
+use api::{Answer, CompareRequest, Project, Render, ReplayRequest, RunRequest, RunResult};
 use clap::ValueEnum;
 use report::Style;
-use report::text::page_in;
-use report::verbose_page;
 use std::path::PathBuf;
 use study::objectives::Verdict;
 use study::shell_line;
@@ -31,31 +27,10 @@ pub(crate) struct RunArgs {
     file: PathBuf,
 
     #[command(flatten)]
-    changes: Changes,
-
-    /// Run one of the model's `scenarios`; `all` compares the model with each of them.
-    #[arg(long, value_name = "NAME")]
-    scenario: Option<String>,
-
-    /// Number of independent replications; two or more give confidence intervals [default: the model's].
-    #[arg(long, value_name = "N")]
-    replications: Option<u32>,
-
-    /// Split a long run into N parallel parts, each with its own warm-up.
-    #[arg(long, value_name = "N", value_parser = number(limits::PARTS),
-          conflicts_with_all = ["until", "scenario"])]
-    split: Option<u32>,
-
-    /// Simulated time, warm-up included [default: the model's].
-    #[arg(long, value_name = "D")]
-    duration: Option<String>,
-
-    /// Initial time that is not measured [default: the model's].
-    #[arg(long, value_name = "D")]
-    warmup: Option<String>,
+    values: Values,
 
     #[command(flatten)]
-    assumptions: Assumptions,
+    request: RunRequest,
 
     #[command(flatten)]
     threads: Threads,
@@ -63,12 +38,8 @@ pub(crate) struct RunArgs {
     #[command(flatten)]
     output: Output,
 
-    /// Show all SLOs, incidents and tables, and not only one screen.
-    #[arg(long, conflicts_with = "until")]
-    verbose: bool,
-
     /// Run one replication up to this event, and print what led to it.
-    #[arg(long, value_name = "EVENT", conflicts_with_all = ["out", "fail_on", "format", "threads"])]
+    #[arg(long, value_name = "EVENT", conflicts_with_all = ["out", "fail_on", "format", "threads", "split", "verbose"])]
     until: Option<u64>,
 
     /// Which replication `--until` runs, counted from 0 [default: 0].
@@ -91,18 +62,12 @@ enum FailOn {
 
 /// Reads the model, runs it or what its scenario makes of it, prints and saves the result.
 pub(crate) fn run(args: RunArgs) -> Result<Exit, Exit> {
-    let mut project = args.changes.values.project(&args.file);
-    let mut request = RunRequest::default();
-    request.seed = args.changes.seed;
-    request.replications = args.replications;
-    request.duration.clone_from(&args.duration);
-    request.warmup.clone_from(&args.warmup);
-    request.split = args.split;
-    request.as_assumed = args.assumptions.as_assumed;
-    if args.scenario.as_deref() == Some(ALL) {
-        return all_scenarios(&project, request, &args);
+    let mut project = args.values.project(&args.file);
+    if args.request.scenario.as_deref() == Some(ALL) {
+        return all_scenarios(project, &args);
     }
-    request.scenario = args.scenario;
+    let request = args.request;
+    let is_one_screen = args.output.format == Format::Text && !request.verbose;
     if let Some(until) = args.until {
         let mut replay = ReplayRequest::default();
         replay.run = request;
@@ -125,15 +90,13 @@ pub(crate) fn run(args: RunArgs) -> Result<Exit, Exit> {
         shell_line([&*folder])
     });
     match args.output.format {
-        Format::Text if args.verbose => {
-            terminal::print(&verbose_page(record, folder.as_deref(), &terminal::style()))
+        Format::Text => {
+            terminal::print(&answer.result.page_in(folder.as_deref(), &terminal::style()))
         }
-        Format::Text => terminal::print(&page_in(record, folder.as_deref(), &terminal::style())),
         Format::Json => terminal::stream_json(|to| study::write_json(record, to)),
         other => other.print(&answer.result),
     }
     let exit = verdict(args.fail_on, &answer);
-    let is_one_screen = args.output.format == Format::Text && !args.verbose;
     match &out_dir {
         Some(out_dir) if is_one_screen => save_and(
             &answer.result,
@@ -161,20 +124,24 @@ pub(crate) fn run(args: RunArgs) -> Result<Exit, Exit> {
     Ok(exit)
 }
 
-fn all_scenarios(project: &Project, run: RunRequest, args: &RunArgs) -> Result<Exit, Exit> {
-    if args.fail_on.is_some() || args.until.is_some() || args.verbose {
+fn all_scenarios(project: Project, args: &RunArgs) -> Result<Exit, Exit> {
+    let run = &args.request;
+    if args.fail_on.is_some() || args.until.is_some() || run.verbose {
         return Err(Exit::bad_input(
             "`--fail-on`, `--until` and `--verbose` need one scenario, not `all`",
         ));
     }
-    if args.replications == Some(1) {
+    if run.replications == Some(1) {
         return Err(Exit::bad_input(
             "`--scenario all` needs `--replications` of at least 2",
         ));
     }
-    let mut request = ScenariosRequest::default();
-    request.run = run;
-    args.output.deliver(project, request, args.threads.threads)
+    let mut request = CompareRequest::default();
+    (request.pairs_only, request.scenario) = (true, vec![ALL.to_owned()]);
+    (request.seed, request.replications) = (run.seed, run.replications);
+    request.as_assumed = run.as_assumed;
+    let project = project.with_sets(run.sets());
+    args.output.deliver(&project, request, args.threads.threads)
 }
 
 fn verdict(fail_on: Option<FailOn>, answer: &Answer<RunResult>) -> Exit {

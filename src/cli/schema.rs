@@ -2,7 +2,6 @@
 
 use crate::exit::Exit;
 use crate::{check, terminal};
-use api::disk::SEARCH_SCHEMAS;
 use clap::builder::{PossibleValue, PossibleValuesParser};
 use study::sweep::{manifest_schema, plan_schema};
 use study::trace::record::Traces;
@@ -22,25 +21,30 @@ fn all() -> Vec<Schema> {
             schema,
         )
     };
-    let mut all = vec![
+    let message = "A JSON message to the library, with all requests";
+    vec![
         named("model", "Model files", model::schema),
         named("experiment", "Experiment files", model::experiment_schema),
         output("results", "run", results_schema),
-    ];
-    for (kind, schema) in SEARCH_SCHEMAS {
-        let name = kind.file().trim_end_matches(".json");
-        let schema = match kind {
-            study::ResultKind::Comparison => schema_of::<api::RankedComparison>,
-            study::ResultKind::Capacity => schema_of::<api::Capacities>,
-            _ => *schema,
-        };
-        all.push(output(name, kind.command(), schema));
-    }
-    let message = "A JSON message to the library, with all requests";
-    all.extend([
+        output("comparison", "compare", schema_of::<api::RankedComparison>),
+        output(
+            "change",
+            "compare --under-faults",
+            schema_of::<study::change::Change>,
+        ),
+        output("capacity", "capacity", schema_of::<api::CapacityResult>),
+        output("size", "size", schema_of::<study::size::Size>),
+        output("tune", "tune", schema_of::<study::tune::Tune>),
+        output("weakest", "weakest", schema_of::<study::weakest::Weakest>),
+        output("review", "review", schema_of::<study::review::Review>),
+        output(
+            "stability",
+            "stability",
+            schema_of::<study::stability::Stability>,
+        ),
         output("trace", "trace", schema_of::<Traces>),
         output("fit", "fit", schema_of::<study::fit::Fit>),
-        output("explanation", "explain", schema_of::<api::DiagnoseResult>),
+        output("explanation", "explain", schema_of::<api::ExplainResult>),
         output("plan", "sweep --dry-run", plan_schema),
         named(
             "manifest",
@@ -51,8 +55,7 @@ fn all() -> Vec<Schema> {
         output("validation", "validate", schema_of::<api::Agreement>),
         named("message", message, api::message_schema),
         named("reply", "The library's reply to it", api::reply_schema),
-    ]);
-    all
+    ]
 }
 
 /// Accepts the name of a schema.

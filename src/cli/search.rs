@@ -1,14 +1,10 @@
 //! The command of a search: the flags of its request, and the file, its changes, the threads and the output.
 
-use crate::args::Format;
 use crate::args::{Output, Threads, Values, input_file};
 use crate::exit::Exit;
-use crate::terminal;
 use api::disk::Saved;
 use api::{Project, Question};
-use api::{Variant, Written};
 use clap::{Arg, Args};
-use report::{page, verbose_weakest_document};
 use std::path::{Path, PathBuf};
 
 /// The options of a search with the request `Q`. `C` has the flags that change the model.
@@ -47,65 +43,12 @@ pub(crate) struct CapacityArgs {
     /// Other model files, whose capacities are compared with that of the first.
     #[arg(index = 2, value_name = "OTHER", value_parser = input_file())]
     others: Vec<PathBuf>,
-    /// Compare the capacity with that of a changed copy of the model; `;` separates several changes.
-    #[arg(long = "with", value_name = "[NAME:] PATH=VALUE")]
-    with: Vec<Written<Variant>>,
 }
 
 impl CapacityArgs {
-    pub(crate) fn run(self) -> Result<Exit, Exit> {
-        let Self {
-            search,
-            others,
-            with,
-        } = self;
-        if others.is_empty() && with.is_empty() {
-            return search.run(Values::project);
-        }
-        let mut request = api::CapacitiesRequest::default();
-        (request.capacity, request.others, request.with) = (search.request, others, with);
-        search.output.deliver(
-            &search.changes.project(&search.file),
-            request,
-            search.threads.threads,
-        )
-    }
-}
-
-/// Options of `weakest`.
-#[derive(Args, Debug)]
-pub(crate) struct WeakestArgs {
-    #[command(flatten)]
-    search: Search<api::WeakestRequest>,
-    /// Print every tipping point with its command, and the ranking by downtime.
-    #[arg(long)]
-    verbose: bool,
-}
-
-impl WeakestArgs {
-    pub(crate) fn run(self) -> Result<Exit, Exit> {
-        let Search {
-            file,
-            request,
-            changes,
-            threads,
-            output,
-        } = self.search;
-        let print = |record: &_| match output.format {
-            Format::Text if self.verbose => {
-                terminal::print(&page(&verbose_weakest_document(record), &terminal::style()))
-            }
-            Format::Markdown if self.verbose => {
-                terminal::print(&verbose_weakest_document(record).markdown())
-            }
-            format => format.print(record),
-        };
-        Ok(Exit::after(&output.answer_and_print(
-            &changes.project(&file),
-            request,
-            threads.threads,
-            print,
-        )?))
+    pub(crate) fn run(mut self) -> Result<Exit, Exit> {
+        self.search.request.others = self.others;
+        self.search.run(Values::project)
     }
 }
 

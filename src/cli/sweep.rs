@@ -1,7 +1,7 @@
 //! `stormglass sweep`: runs every combination of an experiment, keeps each as soon as it is finished, and writes the
 //! tables.
 
-use crate::args::{Changes, Format, Threads, input_file, print_latex};
+use crate::args::{Format, Threads, Values, input_file, print_latex};
 use crate::exit::Exit;
 use crate::files::{folder_of, open, save};
 use crate::host::Dask;
@@ -34,7 +34,10 @@ pub(crate) struct SweepArgs {
     file: PathBuf,
 
     #[command(flatten)]
-    changes: Changes,
+    values: Values,
+
+    #[command(flatten)]
+    request: api::SweepRequest,
 
     /// Only print the number of runs and an estimate of their time.
     #[arg(long)]
@@ -69,10 +72,10 @@ pub(crate) struct SweepArgs {
 pub(crate) fn sweep(mut args: SweepArgs) -> Result<Exit, Exit> {
     // As a change of the model, it is in the keys of cells, in shards, and in the commands of a plan.
     let seed = args
-        .changes
+        .request
         .seed
         .map(|seed| Set::new("run.seed", seed.to_string()));
-    args.changes.values.by_path.sets.extend(seed);
+    args.values.by_path.sets.extend(seed);
     if matches!(args.format, Format::Markdown | Format::Latex)
         && (args.dry_run || args.shard.is_some())
     {
@@ -82,11 +85,7 @@ pub(crate) fn sweep(mut args: SweepArgs) -> Result<Exit, Exit> {
     let shard = args.shard.map(|shard| shard.resolve()).transpose();
     let shard = shard.map_err(Exit::bad_input)?;
     let dask = args.dask.as_deref().map(Dask::at).transpose()?;
-    let project = args
-        .changes
-        .values
-        .experiment(&args.file)
-        .with_program(program());
+    let project = args.values.experiment(&args.file).with_program(program());
     let planned = plan(&args, &project)?;
     let (destination, out) = (planned.destination(), args.out.as_deref());
     if args.dry_run {
@@ -149,7 +148,7 @@ fn plan(args: &SweepArgs, project: &Project) -> Result<PlannedSweep, Exit> {
     let plan = || PlannedSweep::new(project, &progress);
     let planned = with_progress(&progress, "checked", || pool.install(plan))?;
     warn(&planned.warnings);
-    api::real_code_of_sweep(&planned).for_each(|sentence| note(sentence));
+    planned.real_code.iter().for_each(|sentence| note(sentence));
     Ok(planned)
 }
 
@@ -217,7 +216,7 @@ pub(crate) fn finish(
 
 fn dry_run(args: &SweepArgs, planned: &PlannedSweep, folder: &Path) -> Result<Exit, Exit> {
     if args.format == Format::Json {
-        let values = &args.changes.values;
+        let values = &args.values;
         let plan = planned.tasks(folder, args.shards, &values.sets());
         terminal::print_json(&with_plugins(plan, &values.by_path.plugins));
         return Ok(Exit::Done);

@@ -27,6 +27,7 @@ measurements. `±` is the half-width of a 95 % confidence interval of the mean.
 
 /// Options of `validate`.
 #[derive(clap::Args, Debug)]
+#[command(mut_arg("against", |flag| flag.requires("model")))]
 #[command(after_help = "\
 Examples:
   stormglass validate
@@ -37,9 +38,8 @@ pub(crate) struct ValidateArgs {
     #[arg(value_name = "MODEL", requires = "against")]
     model: Option<PathBuf>,
 
-    /// Traces or load tests of the system that the model describes, in any format that `import` reads.
-    #[arg(long, value_name = "FILE", num_args = 1.., requires = "model")]
-    against: Vec<PathBuf>,
+    #[command(flatten)]
+    request: ValidateRequest,
 
     #[command(flatten)]
     values: Values,
@@ -50,7 +50,7 @@ pub(crate) struct ValidateArgs {
 }
 
 /// Compares, shows, and fails when a figure is out.
-pub(crate) fn validate(args: &ValidateArgs) -> Result<Exit, Exit> {
+pub(crate) fn validate(args: ValidateArgs) -> Result<Exit, Exit> {
     let project = match &args.model {
         Some(model) => with_stdin(args.values.project(model)),
         None if args.values.sets().is_empty() => Project::default(),
@@ -60,9 +60,7 @@ pub(crate) fn validate(args: &ValidateArgs) -> Result<Exit, Exit> {
             ));
         }
     };
-    let mut request = ValidateRequest::default();
-    request.against.clone_from(&args.against);
-    let answer = work::ask(&project, request, None)?;
+    let answer = work::ask(&project, args.request, None)?;
     let found = &answer.result;
     if args.format == Format::Markdown && args.model.is_none() {
         terminal::print(INTRODUCTION);

@@ -21,7 +21,7 @@ pub(crate) fn ask<Q: Question<Result: Send + 'static>>(
 pub(crate) fn prepare<Q: Question>(project: &Project, request: Q) -> Result<Job<Q::Result>, Exit> {
     let job = request.prepare(project)?;
     warn(&job.warnings);
-    api::real_code(&job).for_each(|sentence| note(sentence));
+    job.real_code.iter().for_each(|sentence| note(sentence));
     Ok(job)
 }
 

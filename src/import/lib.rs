@@ -1,4 +1,5 @@
-//! Creates a model of an existing system from traces, manifests and configuration files.
+//! Creates a model of an existing system from traces, manifests and configuration files. This crate is a part of the
+//! program, and not meant for other programs: use `stormglass-api`.
 //!
 //! Each layer uses only those before it, which `tests/layers.rs` checks:
 //! 1. `notation`: how names and values are written.
@@ -23,32 +24,38 @@ mod system;
 mod traces;
 mod write;
 
+pub use complete::least_work;
+pub use export::library::{
+    LibraryChange, eureka_change, kafka_change, library_changes, native_name,
+};
 pub use export::{Change, Exported, Exporter, FileReader};
-pub use metrics::MetricQuery;
-pub use system::{Gap, GapKind, MetricUse, MetricsAccount};
+pub use metrics::{Catalog, Description, MetricQuery, NamedMetric, Redaction};
+pub use system::routes::path_template;
+pub use system::{Gap, GapKind, MetricUse, MetricsAccount, Question, RecordedUse, UsedResource};
 pub use system::{LoadStep, LoadSteps, Measured, Note, Pace, StepRequests, Unreadable};
 
 use config::{Configuration, NOTHING_KNOWN, ParseError};
 use input::Content;
 use notation::names;
 use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, BufRead};
 use system::System;
 use traces::Traces;
 
-pub use complete::least_work;
-pub use export::library::{
-    LibraryChange, eureka_change, kafka_change, library_changes, native_name,
-};
-pub use metrics::{Catalog, Description, NamedMetric, Redaction};
-use std::collections::BTreeSet;
-pub use system::routes::path_template;
-pub use system::{Question, RecordedUse, UsedResource};
+/// The result of an import.
+#[derive(Debug)]
+pub struct Outcome {
+    /// An error if a file has no known format or is broken, or a namespace is in no file.
+    pub imported: Result<Imported, Unreadable>,
+    /// What was found, even without a model.
+    pub findings: Findings,
+}
 
 /// What an import finds beside the model.
 #[derive(Default, Debug)]
 pub struct Findings {
-    /// As [`Importer::import_with_steps`] returns them.
+    /// The steps of steady load. If all files could be read, they are there even if the files describe no service.
     pub steps: LoadSteps,
     /// Empty without metrics.
     pub account: MetricsAccount,
@@ -61,61 +68,32 @@ pub struct Findings {
     /// What only the user can say, the most important first.
     pub questions: Vec<Question>,
     /// By position in [`Imported::measured`]: the name of the workload, where simulated traces have it.
-    pub measured_names: std::collections::BTreeMap<usize, String>,
+    pub measured_names: BTreeMap<usize, String>,
     /// Why there are traces, and nothing is measured.
     pub why_unmeasured: Option<&'static str>,
     /// The successful requests per second that traces or metrics have counted.
     pub throughput: f64,
 }
 
-/// What the user has said about the system, and about the names in its files.
-#[derive(Default, Debug)]
-pub struct Hints {
-    /// The metrics of requests.
-    pub metrics: Vec<NamedMetric>,
-    /// By `NAME` or `CALLER/NAME` in code: the service that is called.
-    pub aliases: std::collections::BTreeMap<String, String>,
-    /// Values of the model, which win over the files.
-    pub sets: Vec<model::Set>,
-}
-
-/// An import with hints.
-pub fn import_with_hints(
-    importer: &Importer<'_>,
-    hints: &Hints,
-    sources: Vec<Source<'_>>,
-) -> (Result<Imported, Unreadable>, Findings) {
-    let mut findings = Findings::default();
-    let files = BTreeSet::from_iter(sources.iter().map(|source| source.name.clone()));
-    let imported = crate::model_of(sources, importer, hints, &mut findings);
-    let shown = |error: Unreadable| Unreadable {
-        name: names::shown(&error.name),
-        message: crate::system::said(&error.message, &files),
-        ..error
-    };
-    (imported.map_err(shown), findings)
-}
-
-/// Settings that the files cannot provide.
-#[derive(Clone, PartialEq, Debug, Default)]
-pub struct Options {
+/// What the user has said, and the files cannot provide.
+#[derive(Clone, Default)]
+pub struct Options<'a> {
     /// The name of the model.
     pub name: String,
     /// Requests per second, of all workloads together.
     pub rate: Option<f64>,
     /// The number of requests that an instance of a service processes at the same time.
     pub workers: Option<u32>,
-}
-
-/// An import with more settings than [`Options`].
-///
-/// ```text
-/// Importer::new(&options).namespace("prod").open_with(&open).import(sources)
-/// ```
-pub struct Importer<'a> {
-    options: &'a Options,
-    namespaces: Vec<String>,
-    open: Option<&'a Opener<'a>>,
+    /// The namespaces of Kubernetes whose objects are read; all if there are none.
+    pub namespaces: Vec<String>,
+    /// The metrics of requests.
+    pub metrics: Vec<NamedMetric>,
+    /// By `NAME` or `CALLER/NAME` in code: the service that is called.
+    pub aliases: BTreeMap<String, String>,
+    /// Values of the model, which win over the files.
+    pub sets: Vec<model::Set>,
+    /// Lets the import ask for the files that Compose files refer to: `.env`, `env_file`, `include` and `extends`.
+    pub open: Option<&'a Opener<'a>>,
 }
 
 /// Opens the file with a path, which is relative to the same folder as the names of the sources.
@@ -148,12 +126,16 @@ const FORMATS: &str = ". Supported formats: traces (OTLP, Jaeger, Zipkin, Tempo)
                        Helm chart, import the output of `helm template`";
 
 /// Creates one model from files that describe the same system.
-///
-/// # Errors
-///
-/// If a file has no known format, or is broken.
-pub fn import(sources: Vec<Source<'_>>, options: &Options) -> Result<Imported, Unreadable> {
-    Importer::new(options).import(sources)
+pub fn import(sources: Vec<Source<'_>>, options: &Options<'_>) -> Outcome {
+    let mut findings = Findings::default();
+    let files = BTreeSet::from_iter(sources.iter().map(|source| source.name.clone()));
+    let shown = |error: Unreadable| Unreadable {
+        name: names::shown(&error.name),
+        message: system::said(&error.message, &files),
+        ..error
+    };
+    let imported = model_of(sources, options, &mut findings).map_err(shown);
+    Outcome { imported, findings }
 }
 
 /// Whether a file that begins like this is of a load generator.
@@ -161,49 +143,7 @@ pub fn is_load_test(head: &[u8]) -> bool {
     load_tests::Format::of(head).is_some()
 }
 
-impl<'a> Importer<'a> {
-    /// Reads all namespaces, and no file but the sources.
-    pub fn new(options: &'a Options) -> Self {
-        Self {
-            options,
-            namespaces: Vec::new(),
-            open: None,
-        }
-    }
-
-    /// Reads only the objects of this namespace of Kubernetes, and of others that are added.
-    #[must_use]
-    pub fn namespace(mut self, name: impl Into<String>) -> Self {
-        self.namespaces.push(name.into());
-        self
-    }
-
-    /// Lets the import ask for the files that Compose files refer to: `.env`, `env_file`, `include` and `extends`.
-    #[must_use]
-    pub fn open_with(mut self, open: &'a Opener<'a>) -> Self {
-        self.open = Some(open);
-        self
-    }
-
-    /// As [`import`].
-    ///
-    /// # Errors
-    ///
-    /// If a file has no known format or is broken, or a namespace is in no file.
-    pub fn import(&self, sources: Vec<Source<'_>>) -> Result<Imported, Unreadable> {
-        self.import_with_steps(sources).0
-    }
-
-    /// As [`import`], with the steps of steady load in the files. If all files could be read, the steps are there even
-    /// if they describe no service.
-    pub fn import_with_steps(
-        &self,
-        sources: Vec<Source<'_>>,
-    ) -> (Result<Imported, Unreadable>, LoadSteps) {
-        let (imported, findings) = import_with_hints(self, &Default::default(), sources);
-        (imported, findings.steps)
-    }
-
+impl Options<'_> {
     /// The text of a file that a source refers to.
     fn text(&self, path: &str) -> Result<String, Option<String>> {
         let why =
@@ -215,19 +155,18 @@ impl<'a> Importer<'a> {
 
 fn model_of(
     sources: Vec<Source<'_>>,
-    importer: &Importer<'_>,
-    hints: &Hints,
+    options: &Options<'_>,
     findings: &mut Findings,
 ) -> Result<Imported, Unreadable> {
-    let (options, steps) = (importer.options, &mut findings.steps);
+    let steps = &mut findings.steps;
     let mut inputs = input::Inputs {
-        configuration: Configuration::new(&importer.namespaces),
-        metrics: metrics::MetricFiles::new(&hints.metrics),
+        configuration: Configuration::new(&options.namespaces),
+        metrics: metrics::MetricFiles::new(&options.metrics),
         ..Default::default()
     };
     let mut made_of = Vec::new();
     let mut system = System::default();
-    system.code_names.aliases.clone_from(&hints.aliases);
+    system.code_names.aliases.clone_from(&options.aliases);
     system.files = sources.iter().map(|source| source.name.clone()).collect();
     let mut unknown = None;
     let found_files = sources.iter().filter(|source| source.found);
@@ -270,16 +209,16 @@ fn model_of(
     let traces = (!spans.all.is_empty()).then(|| Traces::add(spans, options.rate, &mut system));
     let metrics = inputs
         .metrics
-        .add(&importer.namespaces, options.rate.is_some(), &mut system);
+        .add(&options.namespaces, options.rate.is_some(), &mut system);
     let parts = RefCell::new(Vec::new());
     let open = |path: &str| {
-        let text = importer.text(path)?;
+        let text = options.text(path)?;
         (parts.borrow_mut()).push((path.to_owned(), notation::checksum::of_file(&text)));
         Ok(text)
     };
     let opened = configuration.resolve(&open, &mut system)?;
     system.files.extend(opened.iter().cloned());
-    let record = export::Record::new(&configuration, parts.take(), &importer.namespaces, &system);
+    let record = export::Record::new(&configuration, parts.take(), &options.namespaces, &system);
     made_of.extend(
         opened
             .into_iter()
@@ -289,14 +228,14 @@ fn model_of(
     let made_of = input::listed(&made_of);
     let hosts = configuration.finish(&mut system);
     // Each reader may find further services and machines, and may guess what the user knows.
-    answers::declare(&hints.sets, &mut system);
+    answers::declare(&options.sets, &mut system);
     metrics.measure(&hosts, options.rate, &mut system);
     if let Some(traces) = traces {
         traces.add_placement(&mut system);
-        answers::declare(&hints.sets, &mut system);
+        answers::declare(&options.sets, &mut system);
         traces.measure(&mut system);
     }
-    answers::declare(&hints.sets, &mut system);
+    answers::declare(&options.sets, &mut system);
     let has_tests = !tests.is_empty();
     steps.notes = tests.finish(&mut system);
     if system.is_empty() {
@@ -309,7 +248,7 @@ fn model_of(
         return Err(unknown.unwrap_or_else(|| no_service(&made_of, &system)));
     }
     complete::complete(options.rate, options.workers, &mut system);
-    let mut aliases = hints.aliases.keys();
+    let mut aliases = options.aliases.keys();
     if let Some(name) = aliases.find(|name| !system.code_names.settled.contains_key(*name)) {
         let message = format!(
             "no instance of Resilience4j, client of Feign or route is called `{name}`; check its spelling"
@@ -328,7 +267,7 @@ fn model_of(
     write::doubt_unreached(&mut system);
     let model = loop {
         let model = write::write(&options.name, &made_of, &system, is_rate_guessed);
-        let model = answers::written(&hints.sets, &system, model)?;
+        let model = answers::written(&options.sets, &system, model)?;
         match model::read(&model, "imported.yaml", &(), &[]) {
             Ok(loaded) => {
                 metrics::add_guessed_limits(loaded.sources.assumptions(), &mut system);

@@ -47,7 +47,6 @@ pub(crate) struct Text {
 
 /// A line of text on a canvas, and the pixels that it covers.
 #[derive(Clone, PartialEq, Debug)]
-#[non_exhaustive]
 pub struct Label {
     /// What it says.
     pub text: String,

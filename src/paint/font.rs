@@ -30,8 +30,8 @@ pub fn advance(text: &str, size: f64, bold: bool) -> f64 {
         .sum()
 }
 
-/// The first character that would be drawn as [`UNKNOWN`].
-pub(crate) fn missing(text: &str) -> Option<char> {
+/// The first character that would be drawn as `?`, because the font lacks it.
+pub fn missing(text: &str) -> Option<char> {
     text.chars()
         .find(|letter| !letter.is_ascii() && REGULAR.glyph_index(*letter).is_none())
 }

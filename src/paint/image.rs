@@ -7,12 +7,17 @@ use plotters_backend::text_anchor::HPos;
 use std::fmt::Write as _;
 use tiny_skia::{Color, FillRule, LineCap, LineJoin, Paint, Pixmap, Stroke, Transform};
 
-/// The SVG. It has a view box, so that it scales, and a title for screen readers.
-pub fn svg(drawing: &Canvas, title: &str) -> String {
-    svg_of(drawing, title, false)
+/// How an SVG has its texts.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Letters {
+    /// As outlines, which look the same everywhere.
+    Shapes,
+    /// As text, whose look depends on the fonts of the reader.
+    Editable,
 }
 
-pub(crate) fn svg_of(drawing: &Canvas, title: &str, is_editable: bool) -> String {
+/// The SVG. It has a view box, so that it scales, and a title for screen readers.
+pub fn svg(drawing: &Canvas, title: &str, letters: Letters) -> String {
     let escaped = escaped(title);
     let mut svg = format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{WIDTH}\" height=\"{HEIGHT}\" \
@@ -23,7 +28,9 @@ pub(crate) fn svg_of(drawing: &Canvas, title: &str, is_editable: bool) -> String
     );
     for shape in &drawing.shapes {
         // The reader's fonts may have a character that ours lacks.
-        let stays_text = |text: &&Text| is_editable || crate::font::missing(&text.words).is_some();
+        let stays_text = |text: &&Text| {
+            letters == Letters::Editable || crate::font::missing(&text.words).is_some()
+        };
         match shape.text.as_ref().filter(stays_text) {
             Some(text) => add_text(&mut svg, text, shape.color),
             None => add(&mut svg, shape),

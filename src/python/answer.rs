@@ -2,7 +2,7 @@
 
 use crate::session::Policies;
 use crate::task::Task;
-use api::{AnyResult, Destination, Error, Style};
+use api::{AnyResult, Destination, Error, Render, Style};
 use pyo3::prelude::*;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -57,14 +57,14 @@ impl Answer {
             width,
             unicode: true,
         };
-        self.make(move |result| Ok(result.render().page(&style)))
+        self.make(move |result| Ok(result.page(&style)))
     }
 
     fn files(&self, needs_charts: bool) -> PyResult<Task> {
         self.make(move |result| {
             let files = match result {
-                AnyResult::Run(run) if !needs_charts => api::report::tables(run.record())?,
-                _ => result.render().files()?,
+                AnyResult::Run(run) if !needs_charts => api::report::run_tables(run.record())?,
+                _ => result.files()?,
             };
             let files = files.into_iter();
             Ok(Vec::from_iter(files.map(|file| (file.name, file.bytes))))
@@ -72,7 +72,7 @@ impl Answer {
     }
 
     fn report(&self, title: Option<String>) -> PyResult<Task> {
-        self.make(move |result| Ok(result.render().report(title.as_deref())))
+        self.make(move |result| Ok(result.report(title.as_deref())))
     }
 
     fn save(&self, out: Option<PathBuf>) -> PyResult<Task> {
@@ -84,8 +84,8 @@ impl Answer {
         let AnyResult::Run(run) = &self.answer.result else {
             return None;
         };
-        let diagnosed = AnyResult::Diagnose(api::DiagnoseResult::of_run(run).into());
-        let answer = self.answer.with_result(diagnosed);
+        let explained = AnyResult::Explain(api::ExplainResult::of_run(run).into());
+        let answer = self.answer.with_result(explained);
         Some(Self::new(answer, Destination::default()))
     }
 }

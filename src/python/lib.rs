@@ -1,5 +1,6 @@
 //! `stormglass._native`, on which the Python package stands: requests and results of `api` as JSON, work on other
 //! threads, policies that are written in Python, and the command. `stormglass/_native.pyi` describes it.
+//! This crate is a part of the program, and not meant for other programs: use `stormglass-api`.
 
 #![cfg(feature = "extension")]
 

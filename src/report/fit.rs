@@ -6,11 +6,6 @@ use crate::style::{Style, Tone};
 use crate::validation;
 use study::fit::{Fit, FittedValue};
 
-/// [`document`] for the terminal.
-pub fn page(fit: &Fit, style: &Style) -> String {
-    document(fit).page(style)
-}
-
 /// The values, and how the figures agree with them.
 pub fn document(fit: &Fit) -> Document {
     let values = match fit.found.len() {
@@ -38,19 +33,8 @@ pub fn document(fit: &Fit) -> Document {
     })
 }
 
-/// A few lines: values that were fitted in passing, and how good the model is with them.
+/// A few lines: values that were fitted in passing, and whether the model is good with them, if that is known.
 pub fn summary(
-    title: &str,
-    is_good: bool,
-    values: &[FittedValue],
-    lines: &[String],
-    style: &Style,
-) -> String {
-    judged_summary(title, Some(is_good), values, lines, style)
-}
-
-/// The same for a model that may be neither good nor bad.
-pub(crate) fn judged_summary(
     title: &str,
     is_good: Option<bool>,
     values: &[FittedValue],

@@ -16,8 +16,8 @@ const BUILT_ON: [(&str, &[&str]); 6] = [
     ("view", &["compare", "explain", "run"]),
 ];
 
-/// The public paths, and what only tests and examples use.
-const EXEMPT: [&str; 5] = ["lib", "examples", "fixture", "floors", "tests"];
+/// The public paths, and what only tests use.
+const EXEMPT: [&str; 4] = ["lib", "fixture", "floors", "tests"];
 
 /// The floor or the command to which a module or an item belongs.
 fn owner(path: &str) -> &str {
@@ -95,7 +95,7 @@ fn each_kind_of_violation_is_found() {
         ),
         ("tune/words", "use crate::size::title;"),
         ("explain/cures", "use crate::run::text;"),
-        ("size", "use crate::tune_page;"),
+        ("size", "use crate::tune_document;"),
         ("size", "use crate::{tune, units};"),
     ] {
         assert_eq!(violations(module, line).len(), 1, "{line}");

@@ -10,17 +10,7 @@ use study::record::Estimate;
 use study::validation::{CheckedFigure, median_error};
 
 /// The group of the known answers that only repeat an input of their model.
-pub(crate) const REPEATED_INPUT: &str = "input";
-
-/// [`document`] for the terminal.
-pub fn page(comparisons: &[CheckedFigure], style: &Style) -> String {
-    document(comparisons).page(style)
-}
-
-/// [`document`] as Markdown, with the sources.
-pub fn markdown(comparisons: &[CheckedFigure]) -> String {
-    document(comparisons).markdown()
-}
+pub const REPEATED_INPUT: &str = "input";
 
 /// The number of figures that agree, and a table for each group.
 pub fn document(comparisons: &[CheckedFigure]) -> Document {

@@ -1,9 +1,8 @@
 //! The interactive page. It is one HTML file, and talks to [`api::Project::ask_json`] in one of two ways: over HTTP to a
 //! [`Server`], or in workers to the WebAssembly engine that a [`standalone`] page contains.
+//! This crate is a part of the program, and not meant for other programs: use `stormglass-api`.
 //!
 //! `page/` has the markup, the style and the script; `page/transport.js` hides which way is used.
-//!
-//! This crate is a part of the program, and not meant for other programs: use `stormglass-api`.
 
 mod document;
 mod engine;
@@ -18,7 +17,6 @@ pub use server::Server;
 
 /// Why there is no page.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum Error {
     /// The model cannot be read, or has mistakes.
     #[error(transparent)]

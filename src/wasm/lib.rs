@@ -1,4 +1,5 @@
 //! [`Project::ask_page_json`] as WebAssembly. `src/ui/page/worker.js` is its host.
+//! This crate is a part of the program, and not meant for other programs: use `stormglass-api`.
 //!
 //! The host writes a message at `reserve(length)`, and reads `length()` bytes of the reply at `ask()`. Both are UTF-8.
 

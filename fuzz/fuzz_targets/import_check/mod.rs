@@ -1,7 +1,7 @@
 //! What holds for all files that are imported.
 
 use std::io::{self, BufRead, Cursor};
-use stormglass_import::{Importer, Options, Source};
+use stormglass_import::{Options, Source, import};
 
 /// The model of the files with these names and contents, unless they are refused. They may refer to each other.
 pub fn check(files: &[(&str, &[u8])]) -> Option<String> {
@@ -18,10 +18,10 @@ pub fn check(files: &[(&str, &[u8])]) -> Option<String> {
     });
     let options = Options {
         name: "fuzz".into(),
+        open: Some(&open),
         ..Options::default()
     };
-    let importer = Importer::new(&options).open_with(&open);
-    let imported = (importer.import(sources.collect()))
+    let imported = (import(sources.collect(), &options).imported)
         .inspect_err(|error| assert!(!error.message.is_empty(), "a refusal says why"))
         .ok()?;
     if let Err(report) = model::read(&imported.model, "imported.yaml", &(), &[]) {

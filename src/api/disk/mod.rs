@@ -6,4 +6,4 @@ mod results;
 
 pub(crate) use folders::importable;
 pub(crate) use models::check_path;
-pub use results::{ResultSchema, SEARCH_SCHEMAS, Saved, merge, read_run, report};
+pub use results::{Saved, merge, read_run, report};

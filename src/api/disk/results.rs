@@ -1,12 +1,11 @@
 //! The folders of results: choosing one, saving to it, and reading it.
 
-use crate::questions::with_questions;
-use crate::{Answer, AnyResult, Destination, Error, File, PlannedSweep};
-use crate::{Capacities, RankedComparison};
-use crate::{Progress, Render, RunResult, Set, SweepResult};
+use crate::{Answer, AnyResult, Destination, Error, File, PlannedSweep, Progress, Render, Set};
+use crate::{CapacityResult, CompareResult, ExplainResult, RankedComparison, RunResult};
+use crate::{SweepResult, WeakestResult};
+use report::About;
 use serde::Serialize;
 use std::path::{Path, PathBuf};
-use study::explain::Explanation;
 use study::folder::{SavedResult, migrated, read, read_record, read_result, results};
 use study::sweep::{Cell, CellStore, Outline};
 use study::{Contents, OutDir, PlannedOutput, ResultKind, WrittenFiles};
@@ -17,12 +16,17 @@ const MAX_TASKS: usize = 1000;
 
 /// A result that has a folder.
 pub trait Saved: Render + Serialize + Sized {
-    /// Its kind.
+    /// Its usual kind.
     const KIND: ResultKind;
+
+    /// The kind of the result that a job with this destination will have.
+    fn kind(_destination: &Destination) -> ResultKind {
+        Self::KIND
+    }
 
     /// The files from which it is read again.
     fn records(&self) -> Vec<(&'static str, Contents<'_>)> {
-        vec![(Self::KIND.file(), (study::to_json(self) + "\n").into())]
+        json_record(Self::KIND, self)
     }
 
     /// Writes `files`, usually those of [`Render::files`], and its records: all or nothing.
@@ -39,38 +43,41 @@ pub trait Saved: Render + Serialize + Sized {
     }
 }
 
-/// A kind of result, and the function that gives its JSON Schema.
-pub type ResultSchema = (ResultKind, fn() -> String);
+/// The record of a result that is one JSON file.
+fn json_record(
+    kind: ResultKind,
+    result: &impl Serialize,
+) -> Vec<(&'static str, Contents<'static>)> {
+    vec![(kind.file(), (study::to_json(result) + "\n").into())]
+}
 
-/// The results of searches, each of which is one JSON file.
+/// The results of searches by their kinds. Each is one JSON file, from which its report can be made again.
 macro_rules! searches {
-    ($($name:ident($request:ty) $(=> $module:ident::$record:ident $_shown:tt)?,)*) => {
-        $($(impl Saved for study::$module::$record {
-            const KIND: ResultKind = ResultKind::$record;
-        })?)*
-
-        /// The schemas of the results of searches.
-        pub const SEARCH_SCHEMAS: &[ResultSchema] =
-            &[$($((ResultKind::$record, study::schema_of::<study::$module::$record>),)?)*];
+    ($($kind:ident: $result:ty,)*) => {
+        $(impl Saved for $result {
+            const KIND: ResultKind = ResultKind::$kind;
+        })*
 
         /// `None` if the kind is not that of a search.
         fn read_search(folder: &Path, kind: ResultKind) -> Result<Option<Box<dyn Render>>, Error> {
             Ok(match kind {
-                $($(ResultKind::$record => Some(Box::new(read_record::<study::$module::$record>(folder, kind)?)),)?)*
+                $(ResultKind::$kind => Some(Box::new(read_record::<$result>(folder, kind)?)),)*
                 _ => None,
             })
-        }
-
-        fn save_search(result: &AnyResult, to: Place<'_>) -> Result<PathBuf, Error> {
-            match result {
-                $($(AnyResult::$name(record) => to.save::<study::$module::$record>(record),)?)*
-                _ => Err(Error::input("this kind of result has no folder")),
-            }
         }
     };
 }
 
-with_questions!(searches);
+searches! {
+    Comparison: RankedComparison,
+    Change: study::change::Change,
+    Capacity: CapacityResult,
+    Size: study::size::Size,
+    Tune: study::tune::Tune,
+    Weakest: WeakestResult,
+    Review: study::review::Review,
+    Stability: study::stability::Stability,
+}
 
 impl<R> Answer<R> {
     /// The folder for its result, if `planned` is that for a finished one. A result that was stopped, or that has broken an
@@ -98,17 +105,20 @@ impl Answer<AnyResult> {
         };
         match &self.result {
             AnyResult::Run(run) => to.save(&**run),
-            AnyResult::Scenarios(comparison) => to.save(&**comparison),
-            AnyResult::Explain(explanation) => to.save(&**explanation),
-            AnyResult::Diagnose(diagnosed) => to.save(&**diagnosed),
-            AnyResult::Rank(ranked) => to.save(&**ranked),
-            AnyResult::Capacities(designs) => to.save(&**designs),
+            AnyResult::Explain(result) => to.save(&**result),
+            AnyResult::Compare(result) => to.save(&**result),
+            AnyResult::Capacity(result) => to.save(&**result),
+            AnyResult::Size(result) => to.save(&**result),
+            AnyResult::Tune(result) => to.save(&**result),
+            AnyResult::Weakest(result) => to.save(&**result),
+            AnyResult::Review(result) => to.save(&**result),
+            AnyResult::Stability(result) => to.save(&**result),
             AnyResult::Trace(traces) => to.save(&**traces),
             AnyResult::Sweep(sweep) => {
                 let folder = to.save(&**sweep)?;
                 sweep.keep_cells(&folder).map(|()| folder)
             }
-            other => save_search(other, to),
+            _ => Err(Error::input("this kind of result has no folder")),
         }
     }
 }
@@ -128,19 +138,26 @@ impl Place<'_> {
     }
 }
 
-impl Saved for RankedComparison {
+impl Saved for CompareResult {
     const KIND: ResultKind = ResultKind::Comparison;
+
+    fn kind(destination: &Destination) -> ResultKind {
+        if destination.is_under_faults {
+            ResultKind::Change
+        } else {
+            Self::KIND
+        }
+    }
+
+    fn records(&self) -> Vec<(&'static str, Contents<'_>)> {
+        match self {
+            Self::UnderFaults(change) => change.records(),
+            Self::Ranked(_) | Self::Pairs(_) => json_record(Self::KIND, self),
+        }
+    }
 }
 
-impl Saved for Capacities {
-    const KIND: ResultKind = ResultKind::Capacity;
-}
-
-impl Saved for Explanation {
-    const KIND: ResultKind = ResultKind::Explanation;
-}
-
-impl Saved for crate::DiagnoseResult {
+impl Saved for ExplainResult {
     const KIND: ResultKind = ResultKind::Explanation;
 }
 
@@ -156,7 +173,7 @@ impl Saved for RunResult {
     const KIND: ResultKind = ResultKind::Run;
 
     fn records(&self) -> Vec<(&'static str, Contents<'_>)> {
-        study::folder::run_files(&self.0).into()
+        study::folder::run_files(&self.folder).into()
     }
 }
 
@@ -180,14 +197,14 @@ impl Destination {
     /// Nothing can be written there, or only in the place of files that stormglass did not write.
     pub fn open<R: Saved>(&self, out: Option<&Path>) -> Result<OutDir, Error> {
         Ok(match out {
-            Some(folder) => OutDir::named(folder, self.planned(R::KIND)),
-            None => OutDir::default_or_next(&self.default_folder(), self.planned(R::KIND)),
+            Some(folder) => OutDir::named(folder, self.planned(R::kind(self))),
+            None => OutDir::default_or_next(&self.default_folder(), self.planned(R::kind(self))),
         }?)
     }
 
     /// The path of that folder, without creating it.
     pub fn path<R: Saved>(&self, out: Option<&Path>) -> PathBuf {
-        let free = || OutDir::choose(&self.default_folder(), self.planned(R::KIND));
+        let free = || OutDir::choose(&self.default_folder(), self.planned(R::kind(self)));
         out.map_or_else(|| free().folder().to_owned(), Path::to_owned)
     }
 
@@ -211,28 +228,26 @@ impl Destination {
 /// It has none, or a broken one.
 pub fn report(folder: &Path, title: Option<&str>) -> Result<String, Error> {
     let kind = results(folder).first().copied();
-    if kind == Some(Explanation::KIND) {
+    if kind == Some(ResultKind::Explanation) {
         let why = "an explanation has no report; name the model, or the folder of its run";
         return Err(Error::input(why));
     }
-    // These two files may have more keys than their released records.
-    let search: Option<Box<dyn Render>> = match kind {
-        Some(kind @ ResultKind::Comparison) => {
-            Some(Box::new(read_record::<RankedComparison>(folder, kind)?))
-        }
-        Some(kind @ ResultKind::Capacity) => {
-            Some(Box::new(read_record::<Capacities>(folder, kind)?))
-        }
-        Some(kind) => read_search(folder, kind)?,
-        None => None,
-    };
-    if let Some(search) = search {
+    if let Some(kind) = kind
+        && let Some(search) = read_search(folder, kind)?
+    {
         let report = search.report(title);
         return report.ok_or_else(|| Error::bug("this result has no report"));
     }
     let manifest = std::fs::read_to_string(folder.join("manifest.json"));
-    let manifest = manifest.ok().map(migrated);
-    Ok(crate::render::html(&read(folder)?, title, manifest))
+    let about = About {
+        manifest: manifest.ok().map(migrated),
+        ..About::titled(title)
+    };
+    match read(folder)? {
+        SavedResult::Run(run) => Ok(report::run_html(&run, &about)),
+        SavedResult::Sweep(sweep) => Ok(report::sweep_html(&sweep.outline, &sweep.record, &about)),
+        _ => Err(Error::bug("this result has no report")),
+    }
 }
 
 /// Reads the run in a folder.
@@ -251,7 +266,10 @@ pub fn read_run(folder: &Path) -> Result<RunResult, Error> {
         )));
     }
     match read_result(folder, ResultKind::Run)? {
-        SavedResult::Run(run) => Ok(RunResult(*run)),
+        SavedResult::Run(run) => Ok(RunResult {
+            folder: *run,
+            verbose: false,
+        }),
         _ => Err(Error::bug("this is not the result of a run")),
     }
 }

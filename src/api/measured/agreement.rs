@@ -3,7 +3,7 @@
 use super::{QUANTILES, Quantile, TAIL_PROBABILITY, TOLERANCE, Traced};
 use crate::{Render, Style};
 use model::Model;
-use report::REPEATED_INPUT;
+use report::validation::REPEATED_INPUT;
 use schemars::JsonSchema;
 use serde::{Serialize, Serializer};
 use stats::{Interval, share_interval};
@@ -58,11 +58,12 @@ fn with_verdicts<S: Serializer>(figures: &[CheckedFigure], to: S) -> Result<S::O
 impl Render for Agreement {
     fn page(&self, style: &Style) -> String {
         let notes = self.undecided.iter().map(|line| format!("\n{line}\n"));
-        report::validation::page(&self.shown(), style) + &String::from_iter(notes)
+        report::validation::document(&self.shown()).page(style) + &String::from_iter(notes)
     }
 
-    fn markdown(&self) -> Option<String> {
-        Some(self.markdown())
+    fn markdown(&self) -> String {
+        report::validation::document(&self.shown()).markdown()
+            + &report::markdown_notes(&self.undecided)
     }
 }
 
@@ -70,11 +71,6 @@ impl Agreement {
     /// The number of figures that are outside their tolerance.
     pub fn disagreeing(&self) -> usize {
         self.figures.iter().filter(|it| !it.agrees()).count()
-    }
-
-    /// Its page as Markdown, with the sources.
-    pub fn markdown(&self) -> String {
-        report::validation::markdown(&self.shown()) + &report::markdown_notes(&self.undecided)
     }
 
     /// The figures, with those that repeat an input in a group of their own at the end.

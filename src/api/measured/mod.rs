@@ -41,13 +41,7 @@ pub(crate) fn measurements(
     project: &Project,
     files: &[PathBuf],
 ) -> Result<(Vec<Traced>, Steps), Error> {
-    let (imported, findings) = read(
-        project,
-        files,
-        &Default::default(),
-        &[],
-        &Default::default(),
-    )?;
+    let (imported, findings) = read(project, files, &Default::default())?;
     let mut found = findings.steps;
     found.steps.retain(|step| !step.is_traced);
     let has_tests = !found.steps.is_empty() || !found.notes.is_empty();

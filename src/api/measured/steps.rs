@@ -407,6 +407,7 @@ fn listed<'a>(names: impl Iterator<Item = &'a String>) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::Render;
 
     /// Steps of 10 s, each with its requests, the failures, the client errors among them, and the mean milliseconds.
     fn steps(figures: &[(f64, f64, Option<f64>, f64)]) -> Steps {

@@ -1,36 +1,18 @@
-//! The capacities of several designs.
+//! The result of `capacity`, and the capacities of several designs.
 
 use super::CapacityRequest;
-use super::compare::{OwnSetting, check_names, destination, inputs, wanted};
-use crate::request::request;
+use super::compare::{check_names, destination, inputs, wanted};
 use crate::values::values;
-use crate::{
-    Answer, Error, ErrorKind, File, Job, Project, Question, Render, Style, Variant, Written,
-};
-use report::Document;
+use crate::{Answer, Error, ErrorKind, File, Job, Project, Render, Style};
+use report::{About, Document};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
-use std::path::PathBuf;
 use study::capacity::Capacity;
-
-request! {
-    /// Finds the capacity of the model, of other models, and of changed copies of the model.
-    CapacitiesRequest {
-        /// How each is searched. Its `time` is that of all together.
-        capacity: CapacityRequest,
-        /// The files of other models. The project's changes apply to them, too.
-        others: Vec<PathBuf>,
-        /// Changed copies of the model: `[NAME:] PATH=VALUE; PATH=VALUE`.
-        with: Vec<Written<Variant>>,
-        /// Further models, each with changes of its own instead of the project's.
-        settings: Vec<OwnSetting>,
-    }
-}
 
 /// The highest load that meets the SLOs, with all tested loads; and the same for any other designs.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
-pub struct Capacities {
+pub struct CapacityResult {
     #[serde(flatten)]
     baseline: Design,
     /// The designs that it is compared with; absent without any.
@@ -47,7 +29,15 @@ struct Design {
     capacity: Capacity,
 }
 
-impl Capacities {
+impl CapacityResult {
+    pub(super) fn of_one(capacity: Capacity) -> Self {
+        let design = String::new();
+        Self {
+            baseline: Design { design, capacity },
+            others: Vec::new(),
+        }
+    }
+
     /// Each design with its name, the baseline first.
     pub fn designs(&self) -> Vec<(&str, &Capacity)> {
         [&self.baseline]
@@ -65,18 +55,17 @@ impl Capacities {
     }
 }
 
-impl Question for CapacitiesRequest {
-    type Result = Capacities;
-
-    fn prepare(mut self, project: &Project) -> Result<Job<Capacities>, Error> {
+impl CapacityRequest {
+    /// Searches the model, the other models and the changed copies. The limit of time is that of all together.
+    pub(super) fn of_designs(mut self, project: &Project) -> Result<Job<CapacityResult>, Error> {
         let inputs = inputs(project, &self.others, &self.settings)?;
         let wanted = wanted(&inputs, &project.sets, values(&self.with), &self.settings);
         check_names(&wanted)?;
-        let time = self.capacity.time.take().as_deref().copied();
+        let time = self.time.take().as_deref().copied();
         let jobs = Error::collect(wanted.iter().map(|design| {
             let mut own = project.clone().with_main(&inputs[design.input].file);
             own.sets.clone_from(&design.sets);
-            self.capacity.clone().prepare(&own)
+            self.clone().of_main_model(&own)
         }))?;
         let mut destination = destination(&inputs, &wanted);
         destination.name += "-capacity";
@@ -108,7 +97,7 @@ impl Question for CapacitiesRequest {
             Ok(Answer::new(
                 violations,
                 is_precise,
-                Capacities {
+                CapacityResult {
                     baseline: all.remove(0),
                     others: all,
                 },
@@ -119,20 +108,23 @@ impl Question for CapacitiesRequest {
     }
 }
 
-impl Render for Capacities {
+impl Render for CapacityResult {
     fn page(&self, style: &Style) -> String {
-        report::page(&self.document(), style)
+        self.document().page(style)
     }
 
-    fn markdown(&self) -> Option<String> {
-        Some(self.document().markdown())
+    fn markdown(&self) -> String {
+        self.document().markdown()
     }
 
     fn files(&self) -> Result<Vec<File>, Error> {
-        Ok(report::designs_files(&self.designs())?)
+        Ok(match self.designs()[..] {
+            [("", only)] => report::capacity_files(only)?,
+            ref named => report::designs_files(named)?,
+        })
     }
 
     fn report(&self, title: Option<&str>) -> Option<String> {
-        Some(report::document_html(&self.document(), title))
+        Some(self.document().html(&About::titled(title)))
     }
 }

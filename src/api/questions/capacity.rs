@@ -1,10 +1,14 @@
 //! The highest load at which a model meets its objectives.
 
+use super::{CapacityResult, OwnSetting};
 use crate::project::{Input, ranges};
 use crate::range::{self, CapacityRange};
 use crate::request::request;
 use crate::values::values;
-use crate::{Answer, Destination, Error, Job, Project, Question, Set, Share, Written, limits};
+use crate::{
+    Answer, Destination, Error, Job, Project, Question, Set, Share, Variant, Written, limits,
+};
+use std::path::PathBuf;
 use study::CapacityQuestion;
 use study::Loss;
 use study::TimeLimit;
@@ -12,7 +16,7 @@ use study::assumptions::Assumed;
 use study::capacity::{Capacity, CapacityPlan};
 
 /// The width of the interval around a capacity, unless the request has one.
-pub const DEFAULT_WITHIN: &str = "2%";
+const DEFAULT_WITHIN: &str = "2%";
 
 /// The warning of a search whose model has faults.
 pub(super) const OWN_FAULTS: &str =
@@ -63,13 +67,31 @@ request! {
         time: Option<Written<TimeLimit>>,
         /// Simulate the whole load profile and the autoscalers, instead of a steady peak with autoscalers at their maximum.
         whole_run: bool,
+        /// Compare the capacity with that of a changed copy of the model; `;` separates several changes.
+        #[arg(value_name = "[NAME:] PATH=VALUE")]
+        with: Vec<Written<Variant>>,
+    } and without flags {
+        /// The files of other models, whose capacities are compared. The project's changes apply to them, too.
+        others: Vec<PathBuf>,
+        /// Further models, each with changes of its own instead of the project's.
+        settings: Vec<OwnSetting>,
     }
 }
 
 impl Question for CapacityRequest {
-    type Result = Capacity;
+    type Result = CapacityResult;
 
-    fn prepare(self, project: &Project) -> Result<Job<Capacity>, Error> {
+    fn prepare(self, project: &Project) -> Result<Job<CapacityResult>, Error> {
+        if self.others.is_empty() && self.with.is_empty() && self.settings.is_empty() {
+            return Ok(self.of_main_model(project)?.map(CapacityResult::of_one));
+        }
+        self.of_designs(project)
+    }
+}
+
+impl CapacityRequest {
+    /// Searches only the model of the project.
+    pub(super) fn of_main_model(self, project: &Project) -> Result<Job<Capacity>, Error> {
         self.check_ranges()?;
         let input = project.input()?;
         let sets = calm_if(self.calm, &input, project.sets_and(None))?;

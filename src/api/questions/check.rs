@@ -13,8 +13,8 @@ use serde::Serialize;
 
 request! {
     /// Checks a model and its scenarios, or an experiment and all its cells, without running them. Errors in them are part of the result, not an error.
-    CheckRequest {
-        /// Also lists the zone and the node of every instance.
+    CheckRequest with flags {
+        /// Also list the zone and the node of every instance.
         places: bool,
     }
 }

@@ -1,47 +1,101 @@
 //! Several settings under the same random numbers, and what differs.
 
-use super::{RankRequest, RankedComparison};
+use super::RankedComparison;
+use super::layout::ALL;
 use crate::project::{Input, ranges};
 use crate::request::request;
 use crate::values::values;
-use crate::{Answer, Destination, Error, ErrorKind, Job, Project, Question};
-use crate::{Set, Variant, Written, limits};
+use crate::{Answer, Destination, Error, ErrorKind, File, Job, Project, Question, Render};
+use crate::{Set, Style, Variant, Written, limits};
 use itertools::{Itertools, chain};
 use model::{Loaded, Model};
+use schemars::JsonSchema;
+use serde::Serialize;
 use std::path::{Path, PathBuf};
 use study::Ranking;
 use study::assumptions::{Assumed, of_comparison};
+use study::change::Change;
 use study::compare::{ComparePlan, Comparison, Correction, Precision, Setting};
 
 /// Replications when neither the model nor the request gives a number.
 const REPLICATIONS: u32 = 10;
+/// The most replications that `precision` leads to, unless the request gives a number.
+pub(super) const MAX_REPLICATIONS: u32 = 200;
 
 request! {
-    /// Compares the model with others, and with changed copies of itself.
-    CompareRequest {
+    /// Compares the model with others and with changed copies of itself, ranks them, and says which to take.
+    #[cfg_attr(feature = "flags", command(group(clap::ArgGroup::new("grows").args(["precision", "under_faults"]))))]
+    CompareRequest with flags {
+        /// Compare the first model with a changed copy of itself; `;` separates several changes.
+        #[arg(value_name = "[NAME:] PATH=VALUE")]
+        with: Vec<Written<Variant>>,
+        /// Compare the model with this scenario of it, as a setting to choose from. The row without a fault is then
+        /// always there, and nothing unnamed is added.
+        #[arg(value_name = "NAME", conflicts_with = "under_faults")]
+        setting: Option<Vec<String>>,
+        /// Compare in this scenario of the model. Several, or `all`, give a table of settings by scenarios. Without `--with` or
+        /// `--setting`, the scenarios that change neither faults nor load are the settings.
+        #[arg(value_name = "NAME", conflicts_with = "under_faults")]
+        scenario: Vec<String>,
+        /// Check one change for regressions: without faults, at twice the load, in the model's scenarios, and while single
+        /// services fail. Exits with code 3 if it is worse in any of them.
+        #[arg(conflicts_with_all = ["replications", "metrics", "correction"])]
+        under_faults: bool,
+        /// With `--under-faults`: scale the tolerance within which a difference is ignored.
+        #[arg(value_name = "FACTOR", requires = "under_faults")]
+        tolerance: f64 = 1.0,
+        /// Random seed; by default the model's.
+        #[arg(value_name = "N")]
+        seed: Option<u64>,
+        /// Replications per setting; with `--precision`, the initial number; by default the model's `run.replications`, or 10.
+        #[range(limits::REPLICATIONS_FOR_INTERVAL)]
+        replications: Option<u32>,
+        /// What to compare, such as `shoppers.latency.p99`; by default availability, p50, p99 and throughput of every
+        /// workload, the cascade, attempts per call, the consistency of transactions, and the p99 delay of every message queue.
+        #[arg(long = "metric", value_name = "METRIC")]
+        metrics: Vec<String>,
+        /// Add replications until the interval of a difference is this narrow:
+        /// `shoppers.latency.p99=5ms`, `shoppers.availability=0.1%`. Exits with code 4 if that is not reached.
+        #[arg(value_name = "METRIC=HALF-WIDTH")]
+        precision: Option<Written<Precision>>,
+        /// Maximum number of replications; by default 200 with `--precision`, 32 of each case with `--under-faults`.
+        #[arg(requires = "grows")]
+        #[range(limits::REPLICATIONS_FOR_INTERVAL)]
+        max_replications: Option<u32>,
+        /// Correction for multiple comparisons; keeps the overall error rate at 5 %.
+        #[arg(value_parser = corrections(), default_value = Correction::default().name())]
+        correction: Correction,
+        /// Stop after this time, such as `30s`, and show the results so far.
+        #[arg(value_name = "TIME")]
+        time: Option<Written<study::TimeLimit>>,
+        /// Also print each setting against the first, with all differences and their intervals.
+        #[arg(conflicts_with = "under_faults")]
+        verbose: bool,
+        /// Use the assumed values as they are, and skip the sensitivity check of their ranges.
+        as_assumed: bool,
+    } and without flags {
         /// The files of other models. The project's changes apply to them, too.
         others: Vec<PathBuf>,
-        /// Changed copies of the model: `[NAME:] PATH=VALUE; PATH=VALUE`.
-        with: Vec<Written<Variant>>,
         /// Further models, each with changes of its own instead of the project's.
         settings: Vec<OwnSetting>,
-        /// The random seed of all settings; by default the first model's.
-        seed: Option<u64>,
-        /// Replications per setting, or with `precision` their initial number; by default the model's, or 10.
-        replications: Option<u32>,
-        /// What to compare, such as `shoppers.latency.p99`; by default the main metrics of every workload.
-        metrics: Vec<String>,
-        /// Adds replications until the interval of a difference is this narrow: `shoppers.latency.p99=5ms`.
-        precision: Option<Written<Precision>>,
-        /// The maximum number of replications with `precision`.
-        max_replications: u32 = 200,
-        /// The correction for multiple comparisons.
-        correction: Correction,
-        /// Does not try the ranges of assumed values.
-        as_assumed: bool,
-        /// Stop after this time, such as `30s`, and show the results so far.
-        time: Option<Written<study::TimeLimit>>,
+        /// Only compares each setting with the first, and ranks nothing. If `scenario` is `all`, every scenario of the model
+        /// is a setting, as in `run --scenario all`.
+        pairs_only: bool,
     }
+}
+
+#[cfg(feature = "flags")]
+fn corrections() -> impl clap::builder::TypedValueParser<Value = Correction> {
+    use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
+    PossibleValuesParser::new([
+        PossibleValue::new(Correction::Holm.name()).help("Holm's step-down procedure"),
+        PossibleValue::new(Correction::Bonferroni.name())
+            .help("Bonferroni: finds fewer differences, but always agrees with the intervals"),
+    ])
+    .map(|name| match &*name {
+        "holm" => Correction::Holm,
+        _ => Correction::Bonferroni,
+    })
 }
 
 request! {
@@ -56,35 +110,117 @@ request! {
     }
 }
 
-impl Question for CompareRequest {
-    type Result = Comparison;
+/// What a comparison has found.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+#[serde(untagged)]
+pub enum CompareResult {
+    /// The settings, the best first.
+    Ranked(Box<RankedComparison>),
+    /// With `under_faults`: the verdict on the change.
+    UnderFaults(Box<Change>),
+    /// With `pairs_only`: each setting against the first.
+    Pairs(Box<Comparison>),
+}
 
-    fn prepare(self, project: &Project) -> Result<Job<Comparison>, Error> {
-        let request = RankRequest {
-            compare: self,
-            ..RankRequest::default()
-        };
-        Ok(request.prepare(project)?.map(|ranked| ranked.comparison))
+impl CompareResult {
+    fn shown(&self) -> &dyn Render {
+        match self {
+            Self::Ranked(ranked) => &**ranked,
+            Self::UnderFaults(change) => &**change,
+            Self::Pairs(pairs) => &**pairs,
+        }
+    }
+}
+
+impl Render for CompareResult {
+    fn page(&self, style: &Style) -> String {
+        self.shown().page(style)
+    }
+
+    fn markdown(&self) -> String {
+        self.shown().markdown()
+    }
+
+    fn files(&self) -> Result<Vec<File>, Error> {
+        self.shown().files()
+    }
+
+    fn report(&self, title: Option<&str>) -> Option<String> {
+        self.shown().report(title)
+    }
+}
+
+impl Question for CompareRequest {
+    type Result = CompareResult;
+
+    fn prepare(self, project: &Project) -> Result<Job<CompareResult>, Error> {
+        self.check_combination()?;
+        Ok(if self.under_faults {
+            let verdict = self.verdict(project)?;
+            verdict.map(|change| CompareResult::UnderFaults(change.into()))
+        } else if self.pairs_only {
+            let pairs = self.pairs(project)?;
+            pairs.map(|pairs| CompareResult::Pairs(pairs.into()))
+        } else {
+            let ranking = self.ranking(project)?;
+            ranking.map(|ranked| CompareResult::Ranked(ranked.into()))
+        })
     }
 }
 
 impl CompareRequest {
-    /// Compares these models and variants of the first; all have the changes `sets`.
-    pub(super) fn job(
-        self,
-        inputs: Vec<Input>,
-        sets: &[Set],
-        variants: Vec<Variant>,
-    ) -> Result<Job<RankedComparison>, Error> {
-        let wanted = wanted(&inputs, sets, variants, &self.settings);
-        self.job_of(inputs, wanted, None)
+    /// Refuses a key that would have no effect beside the others.
+    fn check_combination(&self) -> Result<(), Error> {
+        let usual = Self::default();
+        let (why, unused) = if self.under_faults {
+            let unused = vec![
+                ("setting", self.setting.is_some()),
+                ("scenario", !self.scenario.is_empty()),
+                ("replications", self.replications.is_some()),
+                ("metrics", !self.metrics.is_empty()),
+                ("precision", self.precision.is_some()),
+                ("correction", self.correction != usual.correction),
+                ("verbose", self.verbose),
+                ("pairs_only", self.pairs_only),
+            ];
+            ("cannot be used with `under_faults`", unused)
+        } else if self.tolerance != usual.tolerance {
+            ("needs `under_faults`", vec![("tolerance", true)])
+        } else if self.pairs_only {
+            let unused = vec![
+                ("setting", self.setting.is_some()),
+                ("scenario", self.scenario.iter().any(|name| name != ALL)),
+            ];
+            ("cannot name a scenario with `pairs_only`", unused)
+        } else {
+            return Ok(());
+        };
+        match unused.into_iter().find(|(_, is_given)| *is_given) {
+            Some((key, _)) => Err(Error::input(why).of_key(key)),
+            None => Ok(()),
+        }
+    }
+
+    /// Compares each setting with the first.
+    pub(super) fn pairs(self, project: &Project) -> Result<Job<Comparison>, Error> {
+        let job = if self.scenario.is_empty() {
+            self.ranking(project)?
+        } else {
+            let (inputs, sets) = (
+                inputs(project, &self.others, &self.settings)?,
+                &project.sets,
+            );
+            let scenarios = super::scenarios::as_variants(&inputs[0], sets)?;
+            let variants = chain(values(&self.with), scenarios).collect();
+            let wanted = wanted(&inputs, sets, variants, &self.settings);
+            self.job_of(inputs, wanted, None)?
+        };
+        Ok(job.map(|ranked| ranked.comparison))
     }
 
     /// The plan, and whether replications may be added to it.
     pub(super) fn plan(&self, first: &Model) -> Result<(ComparePlan, bool), Error> {
-        let enough = limits::REPLICATIONS_FOR_INTERVAL;
-        limits::check("replications", self.replications, enough.clone())?;
-        limits::check("max_replications", self.max_replications, enough)?;
+        self.check_ranges()?;
         let stated = self
             .replications
             .or(Some(first.run.replications).filter(|count| *count > 1));
@@ -93,7 +229,7 @@ impl CompareRequest {
             seed: self.seed,
             replications,
             precision: self.precision.as_deref().cloned(),
-            most: self.max_replications.max(replications),
+            most: (self.max_replications.unwrap_or(MAX_REPLICATIONS)).max(replications),
             metrics: self.metrics.clone(),
             correction: self.correction,
         };
@@ -242,7 +378,7 @@ pub(super) fn destination(inputs: &[Input], settings: &[Wanted]) -> Destination 
     Destination {
         name,
         from: files.collect(),
-        model: None,
+        ..Destination::default()
     }
 }
 

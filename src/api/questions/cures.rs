@@ -3,11 +3,11 @@
 use super::edit::unfolded;
 use super::outline::check_size;
 use crate::request::request;
-use crate::{Answer, Error, ExplainRequest, Job, Project, Question, Render, Style};
+use crate::{Answer, Error, ExplainRequest, ExplainResult, Job, Project, Question, Render, Style};
 use report::view::Offers;
 use schemars::JsonSchema;
 use serde::Serialize;
-use study::explain::{Cure, Explanation};
+use study::explain::Cure;
 
 request! {
     /// Searches for fixes as `explain` does, and words them for an interactive page.
@@ -21,7 +21,7 @@ pub struct CuresResult {
     #[schemars(with = "std::collections::BTreeMap<String, serde_json::Value>")]
     offers: Offers,
     #[serde(skip)]
-    explanation: Explanation,
+    explained: ExplainResult,
 }
 
 impl Question for CuresRequest {
@@ -33,7 +33,8 @@ impl Question for CuresRequest {
         let job = ExplainRequest::default().prepare(project)?;
         let asked = project.sets.clone();
         Ok(Job::unsaved(input.warnings(), move |progress| {
-            let explanation = job.answer(progress)?.result;
+            let explained = job.answer(progress)?.result;
+            let explanation = &explained.explanation;
             let search = explanation.search.clone().unwrap_or_default();
             let apply = |cure: &Cure| {
                 let text = input.template.text();
@@ -48,10 +49,7 @@ impl Question for CuresRequest {
             Ok(Answer::new(
                 search.violations,
                 true,
-                CuresResult {
-                    offers,
-                    explanation,
-                },
+                CuresResult { offers, explained },
             ))
         }))
     }
@@ -59,6 +57,6 @@ impl Question for CuresRequest {
 
 impl Render for CuresResult {
     fn page(&self, style: &Style) -> String {
-        self.explanation.page(style)
+        self.explained.page(style)
     }
 }

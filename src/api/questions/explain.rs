@@ -22,41 +22,51 @@ use study::{Decision, changes_conditions};
 use study::{Diagnosis, confirm_triggers, diagnose, diagnose_and_cure, with_profile};
 
 request! {
-    /// Runs the model, explains why requests failed, and searches for fixes. [`DiagnoseRequest`] adds the root causes.
-    ExplainRequest {
-        /// The run.
-        run: RunRequest,
-        /// Does not search for fixes.
-        no_cures: bool,
-        /// Changes to test beside the fixes: `[NAME:] PATH=VALUE; PATH=VALUE`.
+    /// Runs the model, finds the triggers and root causes of its incidents, and searches for fixes.
+    ExplainRequest with flags {
+        /// Only explain, and do not search for fixes.
+        no_fixes: bool,
+        /// Test a change of your own beside the fixes; `;` separates several settings.
+        #[arg(value_name = "[NAME:] PATH=VALUE", conflicts_with = "no_fixes")]
         with: Vec<Written<Variant>>,
-        /// Stop after this time, such as `30s`, and show the results so far.
-        time: Option<Written<TimeLimit>>,
-    }
-}
-
-request! {
-    /// What `stormglass explain` does: an explanation with the triggers and root causes of its incidents.
-    DiagnoseRequest {
-        /// The run, and the search for fixes.
-        explain: ExplainRequest,
-        /// Its page has all details, and not only one screen.
+        /// Show all incidents, the chains of causes, and every change that was tried.
         verbose: bool,
+        /// Stop after this time, such as `30s`, and show the results so far.
+        #[arg(value_name = "TIME")]
+        time: Option<Written<TimeLimit>>,
+        /// Explain one of the model's `scenarios`.
+        #[arg(value_name = "NAME")]
+        scenario: Option<String>,
+        /// Random seed; by default the model's.
+        #[arg(value_name = "N")]
+        seed: Option<u64>,
+        /// Use the assumed values as they are, and skip the sensitivity check of their ranges.
+        as_assumed: bool,
+    } and without flags {
+        /// The number of independent replications; by default the model's.
+        replications: Option<u32>,
+        /// Simulated time, warm-up included, such as `10m`; by default the model's.
+        duration: Option<String>,
+        /// The initial time that is not measured; by default the model's.
+        warmup: Option<String>,
+        /// Splits a long run into this many parallel parts, each with its own warm-up.
+        split: Option<u32>,
     }
 }
 
-/// An explanation, which cannot get further fields, with its diagnosis.
+/// What went wrong in a run and why, and the fixes.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
-pub struct DiagnoseResult {
+pub struct ExplainResult {
+    /// The bursts of failures, and the fixes.
     #[serde(flatten)]
-    explanation: Explanation,
+    pub explanation: Explanation,
     /// The incidents with their triggers and root causes, and where slow requests spent their time.
-    diagnosis: Diagnosis,
+    pub diagnosis: Diagnosis,
     #[serde(skip)]
     verbose: bool,
 }
 
-impl DiagnoseResult {
+impl ExplainResult {
     /// The diagnosis of a run without any rerun, so that no trigger is confirmed.
     pub fn of_run(run: &RunResult) -> Self {
         Self {
@@ -66,69 +76,42 @@ impl DiagnoseResult {
         }
     }
 
-    /// Its incidents, and its fixes.
-    pub fn explanation(&self) -> &Explanation {
-        &self.explanation
-    }
-
     fn document(&self) -> report::Document {
         report::diagnosis_document(&self.explanation, &self.diagnosis, self.verbose)
     }
 }
 
-impl Render for DiagnoseResult {
+impl Render for ExplainResult {
     fn page(&self, style: &Style) -> String {
-        report::page(&self.document(), style)
+        self.document().page(style)
     }
 
-    fn markdown(&self) -> Option<String> {
-        Some(self.document().markdown())
+    fn markdown(&self) -> String {
+        self.document().markdown()
     }
 
     fn files(&self) -> Result<Vec<File>, Error> {
         let chart = report::diagnosis_files(&self.diagnosis, &self.explanation)?;
-        Ok([self.explanation.files()?, chart].concat())
-    }
-}
-
-impl Question for DiagnoseRequest {
-    type Result = DiagnoseResult;
-
-    fn prepare(self, project: &Project) -> Result<Job<DiagnoseResult>, Error> {
-        self.explain.job(project, Some(self.verbose))
-    }
-}
-
-impl DiagnoseRequest {
-    /// As [`ExplainRequest::of_run`].
-    pub fn of_run(self, run: RunResult, project: Project) -> Job<DiagnoseResult> {
-        self.explain.job_of_run(run, project, Some(self.verbose))
+        Ok([report::cure_files(&self.explanation), chart].concat())
     }
 }
 
 impl Question for ExplainRequest {
-    type Result = Explanation;
+    type Result = ExplainResult;
 
-    fn prepare(self, project: &Project) -> Result<Job<Explanation>, Error> {
-        Ok(self.job(project, None)?.map(|result| result.explanation))
-    }
-}
-
-impl ExplainRequest {
-    /// The same for a run that exists, with the model that it has kept; of `run`, only `as_assumed` counts. `project` gives
-    /// the files that the model names, and the policies of other crates.
-    pub fn of_run(self, run: RunResult, project: Project) -> Job<Explanation> {
-        (self.job_of_run(run, project, None)).map(|result| result.explanation)
-    }
-
-    /// `verbose` is `None` if the diagnosis is not wanted.
-    fn job(self, project: &Project, verbose: Option<bool>) -> Result<Job<DiagnoseResult>, Error> {
+    fn prepare(self, project: &Project) -> Result<Job<ExplainResult>, Error> {
         let input = project.input()?;
         // The file is read once: it may be a pipe.
         let project = (project.clone()).with_file(&project.file, input.template.text());
         let run = RunRequest {
+            seed: self.seed,
+            scenario: self.scenario.clone(),
+            replications: self.replications,
+            split: self.split,
+            duration: self.duration.clone(),
+            warmup: self.warmup.clone(),
             as_assumed: true,
-            ..self.run.clone()
+            verbose: false,
         };
         let run = run.prepare(&project)?;
         let (warnings, destination) = (
@@ -138,34 +121,25 @@ impl ExplainRequest {
         let time = self.time.as_deref().copied();
         let real_code = run.real_code.clone();
         let work = move |progress: &Progress| {
-            self.answer(
-                run.answer(progress)?.result,
-                &project,
-                Ok(input),
-                verbose,
-                progress,
-            )
+            self.answer(run.answer(progress)?.result, &project, Ok(input), progress)
         };
         Ok(Job::new(warnings, destination, work)
             .with_real_code(real_code)
             .within(time))
     }
+}
 
-    fn job_of_run(
-        self,
-        run: RunResult,
-        project: Project,
-        verbose: Option<bool>,
-    ) -> Job<DiagnoseResult> {
+impl ExplainRequest {
+    /// The job for a run that exists, with the model that it has kept; the keys that describe a run do not count. `project`
+    /// gives the files that the model names, and the policies of other crates.
+    pub fn of_run(self, run: RunResult, project: Project) -> Job<ExplainResult> {
         let file = &run.manifest().model.file;
         let project = project.with_file(file, run.model_text()).with_main(file);
         let (destination, time) = (
             folder(&run.record().model, &project),
             self.time.as_deref().copied(),
         );
-        let work = move |progress: &Progress| {
-            self.answer(run, &project, project.input(), verbose, progress)
-        };
+        let work = move |progress: &Progress| self.answer(run, &project, project.input(), progress);
         Job::new(Vec::new(), destination, work).within(time)
     }
 
@@ -174,19 +148,15 @@ impl ExplainRequest {
         mut run: RunResult,
         project: &Project,
         input: Result<Input, Error>,
-        verbose: Option<bool>,
         progress: &Progress,
-    ) -> Result<Answer<DiagnoseResult>, Error> {
-        let unconfirmed = |run: &RunResult| DiagnoseResult {
-            verbose: verbose == Some(true),
-            ..DiagnoseResult::of_run(run)
+    ) -> Result<Answer<ExplainResult>, Error> {
+        let unconfirmed = |run: &RunResult| ExplainResult {
+            verbose: self.verbose,
+            ..ExplainResult::of_run(run)
         };
-        if self.no_cures && !self.with.is_empty() {
-            let why = "`with` adds to the table of fixes, which `no_cures` leaves out; remove one of them";
+        if self.no_fixes && !self.with.is_empty() {
+            let why = "`with` adds to the table of fixes, which `no_fixes` leaves out; remove one of them";
             return Err(Error::input(why).of_key("with"));
-        }
-        if self.no_cures && verbose.is_none() {
-            return Ok(Answer::plain(unconfirmed(&run)));
         }
         let sets =
             Vec::from_iter((run.manifest().set.iter()).filter_map(|set| set.parse::<Set>().ok()));
@@ -200,19 +170,19 @@ impl ExplainRequest {
                 search.warnings.push(format!(
                     "no change was tried, as the model cannot be read here: {error}"
                 ));
-                result.explanation.search = (!self.no_cures).then_some(search);
+                result.explanation.search = (!self.no_fixes).then_some(search);
                 return Ok(Answer::plain(result));
             }
         };
         // A scenario can remove what `sets` change. The explanation does not depend on it.
         let (scenarios, invalid) = model::valid_scenarios(&input.template, &loaded);
-        let given = if self.no_cures {
+        let given = if self.no_fixes {
             Vec::new()
         } else {
             given(&self.with, &scenarios, &input, &loaded, &sets)?
         };
         // Without a search, further replications are only worth their time while a verdict lacks confidence.
-        let is_fixed = self.run.replications.is_some();
+        let is_fixed = self.replications.is_some();
         let is_open =
             |slo: &study::record::ObjectiveRecord| !["yes", "no"].contains(&&*slo.confidence);
         let decide = || {
@@ -224,7 +194,7 @@ impl ExplainRequest {
             )?;
             Ok((decision.correct(run.record())?, Some(decision)))
         };
-        let needs_decision = !self.no_cures || !is_fixed && run.record().slo.iter().any(is_open);
+        let needs_decision = !self.no_fixes || !is_fixed && run.record().slo.iter().any(is_open);
         let (record, decision) = match needs_decision.then(decide) {
             None | Some(Err(StudyError::Stopped)) => (None, None),
             Some(decided) => decided?,
@@ -235,24 +205,24 @@ impl ExplainRequest {
         };
         if let Some(record) = record {
             let (warnings, assumptions) = (
-                std::mem::take(&mut run.0.record.warnings),
-                run.0.record.assumptions.take(),
+                std::mem::take(&mut run.folder.record.warnings),
+                run.folder.record.assumptions.take(),
             );
-            run.0.record = study::record::RunRecord {
+            run.folder.record = study::record::RunRecord {
                 warnings,
                 assumptions,
                 ..record
             };
         }
         let (mut explanation, mut violations) = (run.explain(), 0);
-        let diagnosis = if self.no_cures {
+        let diagnosis = if self.no_fixes {
             confirm_triggers(&input.template, &loaded, &sets, run.record(), progress)?
         } else {
             let name = input.file.display().to_string();
             let mut plan = CurePlan::default();
-            plan.has_border = verbose == Some(true);
+            plan.has_border = self.verbose;
             plan.given = given;
-            plan.as_assumed = self.run.as_assumed;
+            plan.as_assumed = self.as_assumed;
             let file = ModelFile::new(&name, &loaded, &sets);
             let (diagnosis, (mut cures, mut search)) = diagnose_and_cure(
                 &input.template,
@@ -288,10 +258,10 @@ impl ExplainRequest {
             explanation.set_cures(cures, search);
             diagnosis
         };
-        let result = DiagnoseResult {
+        let result = ExplainResult {
             explanation,
             diagnosis: with_native_names(diagnosis),
-            verbose: verbose == Some(true),
+            verbose: self.verbose,
         };
         Ok(Answer::new(violations, true, result))
     }

@@ -3,8 +3,7 @@
 //! Unless `setting` names the settings, a scenario that changes faults, the network, deployments, load, SLOs or the duration
 //! is a row, and any other is a column. If the settings are given as variants or as files, all scenarios are rows.
 
-use super::RankRequest;
-use super::compare::{Wanted, wanted};
+use super::compare::{CompareRequest, Wanted, wanted};
 use super::scenarios::{self, changes};
 use crate::project::Input;
 use crate::values::values;
@@ -15,7 +14,7 @@ use model::{has_faults, without_faults};
 use study::{DecisionContext, Described, changed_paths, changes_conditions};
 
 /// The name that stands for the model itself and all its scenarios.
-const ALL: &str = "all";
+pub(super) const ALL: &str = "all";
 /// The names of the rows without a scenario.
 const NO_FAULT: &str = "no fault";
 const AS_WRITTEN: &str = "as written";
@@ -94,7 +93,11 @@ impl Row {
 
 impl Layout {
     /// All settings have the changes `sets`.
-    pub(super) fn of(request: &RankRequest, inputs: &[Input], sets: &[Set]) -> Result<Self, Error> {
+    pub(super) fn of(
+        request: &CompareRequest,
+        inputs: &[Input],
+        sets: &[Set],
+    ) -> Result<Self, Error> {
         let names = chain(request.setting.iter().flatten(), &request.scenario);
         let mut names = names.filter(|name| ![NO_FAULT, AS_WRITTEN].contains(&name.as_str()));
         let known = match names.next() {
@@ -107,8 +110,8 @@ impl Layout {
                 name: Some(scenario.name.clone()),
                 sets: changes(scenario).to_vec(),
             });
-            let variants = chain(values(&request.compare.with), columns).collect();
-            wanted(inputs, sets, variants, &request.compare.settings)
+            let variants = chain(values(&request.with), columns).collect();
+            wanted(inputs, sets, variants, &request.settings)
         };
         let layout = match (&request.setting, inputs[0].model(sets)) {
             // A comparison without scenarios reports the errors of all its models together.

@@ -67,7 +67,7 @@ impl Question for ProofRequest {
             correction: Correction::Bonferroni,
             ..CompareRequest::default()
         };
-        let job = request.prepare(&both)?;
+        let job = request.pairs(&both)?;
         Ok(Job::unsaved(job.warnings.clone(), move |progress| {
             let options = Options {
                 replications,

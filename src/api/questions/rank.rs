@@ -1,51 +1,35 @@
 //! A comparison with its settings ranked.
 
-use super::compare::{CompareRequest, inputs};
+use super::compare::{CompareRequest, MAX_REPLICATIONS, inputs};
 use super::layout::Layout;
-use crate::request::request;
 use crate::values::values;
-use crate::{Error, File, Job, Project, Question, Render, Style};
+use crate::{Error, File, Job, Project, Render, Style};
 use itertools::{Itertools, chain};
-use report::{Latex, ranking_charts, ranking_document, ranking_latex, ranking_tables};
+use report::{About, Latex, ranking_charts, ranking_document, ranking_latex, ranking_tables};
 use report::{ranking_record, scenarios_record};
 use report::{scenarios_charts, scenarios_document, scenarios_latex, scenarios_tables};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::mem::take;
-use study::compare::{Comparison, SettingRecord};
+use study::compare::{Comparison, Correction, SettingRecord};
 use study::{DecisionContext, Ranking, ScenarioTable, command_line};
-
-request! {
-    /// What `stormglass compare` does: compares settings, ranks them, and says which to take.
-    RankRequest {
-        /// The settings, and how they are compared.
-        compare: CompareRequest,
-        /// The scenarios of the model that are settings to choose from. With this key, `scenario` names only conditions, nothing
-        /// unnamed is added, and the row `no fault` is always there.
-        setting: Option<Vec<String>>,
-        /// The scenarios to compare them in, `no fault`, or `all`. Without other settings, the scenarios that change neither faults
-        /// nor load are the settings.
-        scenario: Vec<String>,
-        /// Its page has every pair, and not only the ranked table.
-        verbose: bool,
-    }
-}
 
 /// Several settings, each compared with the first, and their ranking.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct RankedComparison {
+    /// Each setting against the first.
     #[serde(flatten)]
-    pub(super) comparison: Comparison,
+    pub comparison: Comparison,
     /// The settings, the best first; absent in a comparison of scenarios, and in results of older versions.
     #[serde(default, skip_serializing_if = "is_empty")]
-    pub(super) ranking: Ranking,
+    pub ranking: Ranking,
     /// The settings in each of several scenarios. The other keys then repeat the first scenario.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(super) by_scenario: Option<ScenarioTable>,
+    pub by_scenario: Option<ScenarioTable>,
     /// The system, the settings and the scenarios in words; absent in results of older versions.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(super) context: Option<DecisionContext>,
+    pub context: Option<DecisionContext>,
     #[serde(skip)]
     pub(super) verbose: bool,
 }
@@ -65,7 +49,8 @@ impl RankedComparison {
         }
     }
 
-    pub(crate) fn latex(&self) -> Latex {
+    /// Its tables for a paper.
+    pub fn latex(&self) -> Latex {
         let shown = self.for_people();
         match &shown.by_scenario {
             Some(table) => scenarios_latex(table),
@@ -124,52 +109,28 @@ impl RankedComparison {
         }
         Cow::Owned(shown)
     }
-
-    /// Each setting against the first.
-    pub fn comparison(&self) -> &Comparison {
-        &self.comparison
-    }
-
-    /// The name of the setting to take; `None` if the settings ran under different conditions.
-    pub fn best(&self) -> Option<&str> {
-        if let Some(table) = &self.by_scenario {
-            return Some(&table.settings.first().filter(|_| table.is_fair)?.name);
-        }
-        Some(
-            &self
-                .ranking
-                .settings
-                .first()
-                .filter(|_| self.ranking.is_fair)?
-                .name,
-        )
-    }
 }
 
-impl Question for RankRequest {
-    type Result = RankedComparison;
-
-    fn prepare(self, project: &Project) -> Result<Job<RankedComparison>, Error> {
-        let inputs = inputs(project, &self.compare.others, &self.compare.settings)?;
+impl CompareRequest {
+    /// Compares the settings in their scenarios, and ranks them.
+    pub(super) fn ranking(self, project: &Project) -> Result<Job<RankedComparison>, Error> {
+        let inputs = inputs(project, &self.others, &self.settings)?;
         let (sets, verbose, command) = (&project.sets, self.verbose, self.command(project));
         let layout = Layout::of(&self, &inputs, sets)?;
         let cells = layout.cells(&inputs, sets)?;
         // The job reports the models that cannot be read.
         let context = layout.context(&inputs, sets, &cells[cells.len() - 1]).ok();
-        let job = self.compare.in_layout(inputs, sets, layout, cells)?;
+        let job = self.in_layout(inputs, sets, layout, cells)?;
         Ok(job.map(move |ranked| RankedComparison {
             context: context.map(|context| DecisionContext { command, ..context }),
             verbose,
             ..ranked
         }))
     }
-}
 
-impl RankRequest {
     /// The same as a command; `None` if it has settings that flags cannot state.
     fn command(&self, project: &Project) -> Option<String> {
-        let (request, usual) = (&self.compare, CompareRequest::default());
-        let files = chain([&project.file], &request.others);
+        let files = chain([&project.file], &self.others);
         let mut words = Vec::from_iter(files.map(|file| file.display().to_string()));
         let mut add = |flag: &str, values: Vec<String>| {
             words.extend(
@@ -178,8 +139,8 @@ impl RankRequest {
                     .flat_map(|value| [format!("--{flag}"), value]),
             );
         };
-        add("with", texts(&request.with));
-        for own in &request.settings {
+        add("with", texts(&self.with));
+        for own in &self.settings {
             let sets = values(&own.set);
             let sets = sets.strip_prefix(&project.sets[..]);
             let sets = sets.filter(|sets| own.file == project.file && !sets.is_empty())?;
@@ -194,22 +155,20 @@ impl RankRequest {
         }
         add("scenario", self.scenario.clone());
         add("set", texts(&project.sets));
-        add("seed", texts(request.seed));
-        add("replications", texts(request.replications));
-        add("metric", request.metrics.clone());
-        add("precision", texts(&request.precision));
-        let has_most =
-            request.precision.is_some() && request.max_replications != usual.max_replications;
-        add(
-            "max-replications",
-            texts(has_most.then_some(request.max_replications)),
-        );
+        add("seed", texts(self.seed));
+        add("replications", texts(self.replications));
+        add("metric", self.metrics.clone());
+        add("precision", texts(&self.precision));
+        let most = self
+            .max_replications
+            .filter(|most| self.precision.is_some() && *most != MAX_REPLICATIONS);
+        add("max-replications", texts(most));
         add(
             "correction",
-            texts((request.correction != usual.correction).then_some("bonferroni")),
+            texts((self.correction != Correction::default()).then_some("bonferroni")),
         );
-        add("time", texts(&request.time));
-        words.extend(request.as_assumed.then(|| "--as-assumed".to_owned()));
+        add("time", texts(&self.time));
+        words.extend(self.as_assumed.then(|| "--as-assumed".to_owned()));
         Some(command_line(chain(
             ["compare"],
             words.iter().map(String::as_str),
@@ -229,11 +188,11 @@ impl Render for RankedComparison {
             Some(table) => scenarios_document(table, added, verbose),
             None => ranking_document(&shown.comparison, &shown.ranking, added, verbose),
         };
-        report::page(&document, style)
+        document.page(style)
     }
 
-    fn markdown(&self) -> Option<String> {
-        Some(self.record(self.verbose).markdown())
+    fn markdown(&self) -> String {
+        self.record(self.verbose).markdown()
     }
 
     fn files(&self) -> Result<Vec<File>, Error> {
@@ -249,6 +208,6 @@ impl Render for RankedComparison {
     }
 
     fn report(&self, title: Option<&str>) -> Option<String> {
-        Some(report::document_html(&self.record(true), title))
+        Some(self.record(true).html(&About::titled(title)))
     }
 }

@@ -3,34 +3,43 @@
 use super::scenarios;
 use crate::error::diagnostics;
 use crate::project::{Input, ranges};
-use crate::render::html;
 use crate::request::request;
 use crate::{Answer, Destination, Error, File, Job, Project, Question, Render, Style, limits};
 use model::{Loaded, Model, Set};
+use report::About;
 use schemars::JsonSchema;
 use serde::{Serialize, Serializer};
 use study::explain::{Explanation, Finding, FindingKind};
-use study::folder::{RunFolder, RunManifest, SavedResult};
+use study::folder::{RunFolder, RunManifest};
 use study::record::RunRecord;
 use study::{Options, Replay};
 
 request! {
     /// Simulates the model. These keys win over the project's changes.
-    RunRequest {
-        /// One of the model's `scenarios`.
-        scenario: Option<String>,
-        /// The random seed; by default the model's.
+    RunRequest with flags {
+        /// Random seed; by default the model's.
+        #[arg(value_name = "N")]
         seed: Option<u64>,
-        /// The number of independent replications; by default the model's.
+        /// Run one of the model's `scenarios`.
+        #[arg(value_name = "NAME", help = "Run one of the model's `scenarios`; `all` compares the model with each of them")]
+        scenario: Option<String>,
+        /// Number of independent replications; two or more give confidence intervals; by default the model's.
+        #[arg(value_name = "N")]
         replications: Option<u32>,
-        /// Simulated time, warm-up included, such as `10m`; by default the model's.
-        duration: Option<String>,
-        /// The initial time that is not measured; by default the model's.
-        warmup: Option<String>,
-        /// Splits a long run into this many parallel parts, each with its own warm-up.
+        /// Split a long run into N parallel parts, each with its own warm-up.
+        #[arg(conflicts_with = "scenario")]
+        #[range(limits::PARTS)]
         split: Option<u32>,
-        /// Does not try the ranges of assumed values.
+        /// Simulated time, warm-up included; by default the model's.
+        #[arg(value_name = "D")]
+        duration: Option<String>,
+        /// Initial time that is not measured; by default the model's.
+        #[arg(value_name = "D")]
+        warmup: Option<String>,
+        /// Use the assumed values as they are, and skip the sensitivity check of their ranges.
         as_assumed: bool,
+        /// Show all SLOs, incidents and tables, and not only one screen.
+        verbose: bool,
     }
 }
 
@@ -49,11 +58,13 @@ request! {
 /// A run and its origin. Its JSON is that of the record.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 #[serde(transparent)]
-pub struct RunResult(
+pub struct RunResult {
     #[serde(serialize_with = "only_record")]
     #[schemars(with = "RunRecord")]
-    pub(crate) RunFolder,
-);
+    pub(crate) folder: RunFolder,
+    #[serde(skip)]
+    pub(crate) verbose: bool,
+}
 
 fn only_record<S: Serializer>(run: &RunFolder, to: S) -> Result<S::Ok, S::Error> {
     run.record.serialize(to)
@@ -62,21 +73,30 @@ fn only_record<S: Serializer>(run: &RunFolder, to: S) -> Result<S::Ok, S::Error>
 impl RunResult {
     /// The metrics, their series and the verdicts.
     pub fn record(&self) -> &RunRecord {
-        &self.0.record
+        &self.folder.record
     }
 
     /// What was run, and the command that repeats it.
     pub fn manifest(&self) -> &RunManifest {
-        &self.0.manifest
+        &self.folder.manifest
     }
 
     /// The text of the model, without the changes that the manifest lists.
     pub fn model_text(&self) -> &str {
-        &self.0.model
+        &self.folder.model
+    }
+
+    /// Its page. The commands on it name the `folder` of its files, which is given as a shell accepts it.
+    pub fn page_in(&self, folder: Option<&str>, style: &Style) -> String {
+        if self.verbose {
+            report::verbose_run_page(self.record(), folder, style)
+        } else {
+            report::run_page(self.record(), folder, style)
+        }
     }
 
     /// Why requests failed, and the doubts about the model. Nothing is simulated, so it has no fixes.
-    pub fn explain(&self) -> Explanation {
+    pub(super) fn explain(&self) -> Explanation {
         let mut explanation = study::explain::explain(self.record());
         let warnings = self.record().warnings.iter();
         for doubt in warnings.filter(|it| it.starts_with(model::DOUBT)) {
@@ -92,21 +112,24 @@ impl RunResult {
 
 impl Render for RunResult {
     fn page(&self, style: &Style) -> String {
-        report::text::page(self.record(), style)
+        self.page_in(None, style)
     }
 
-    fn markdown(&self) -> Option<String> {
-        Some(report::text::document(self.record()).markdown())
+    fn markdown(&self) -> String {
+        report::run_document(self.record()).markdown()
     }
 
     fn files(&self) -> Result<Vec<File>, Error> {
-        Ok(report::files(self.record())?)
+        Ok(report::run_files(self.record())?)
     }
 
     fn report(&self, title: Option<&str>) -> Option<String> {
-        let manifest = study::to_json(self.manifest()) + "\n";
-        let saved = SavedResult::Run(Box::new(self.0.clone()));
-        Some(html(&saved, title, Some(manifest)))
+        let manifest = Some(study::to_json(self.manifest()) + "\n");
+        let about = About {
+            manifest,
+            ..About::titled(title)
+        };
+        Some(report::run_html(&self.folder, &about))
     }
 }
 
@@ -120,8 +143,8 @@ struct Chosen {
 }
 
 impl RunRequest {
-    /// The changes of the project, then those of the request.
-    pub(super) fn sets(&self, project: &Project) -> Vec<Set> {
+    /// Its seed, replications, duration and warm-up as changes of the model.
+    pub fn sets(&self) -> Vec<Set> {
         let own = [
             ("run.seed", self.seed.map(|n| n.to_string())),
             ("run.replications", self.replications.map(|n| n.to_string())),
@@ -129,12 +152,12 @@ impl RunRequest {
             ("run.warmup", self.warmup.clone()),
         ];
         let set = |(path, value): (_, Option<String>)| Some(Set::new(path, value?));
-        project.sets_and(own.into_iter().filter_map(set))
+        own.into_iter().filter_map(set).collect()
     }
 
     fn choose(&self, project: &Project) -> Result<Chosen, Error> {
-        limits::check("split", self.split, limits::PARTS)?;
-        let (input, mut sets) = (project.input()?, self.sets(project));
+        self.check_ranges()?;
+        let (input, mut sets) = (project.input()?, project.sets_and(self.sets()));
         if let Some(name) = &self.scenario {
             sets = scenarios::sets_of(name, &input, &sets)?;
         }
@@ -204,12 +227,13 @@ impl Question for RunRequest {
             }
             record.warnings.splice(..0, doubts);
             let violations = record.violations.len() as u64;
-            let run = RunFolder {
+            let folder = RunFolder {
                 record,
                 manifest: RunManifest::new(&file, &text, &sets, &model, program),
                 model: text,
             };
-            Ok(Answer::new(violations, true, RunResult(run)))
+            let verbose = self.verbose;
+            Ok(Answer::new(violations, true, RunResult { folder, verbose }))
         });
         job.is_parallel = is_parallel;
         Ok(job.with_real_code(real_code))

@@ -1,46 +1,18 @@
-//! The scenarios of a model: one by its name, or a comparison with all of them.
+//! The scenarios of a model: one by its name, or all of them.
 
-use super::{CompareRequest, RunRequest};
+use super::layout::ALL;
 use crate::project::Input;
-use crate::request::request;
-use crate::{Error, ErrorKind, Job, Project, Question, Set, Variant};
+use crate::{Error, ErrorKind, Set, Variant};
 use itertools::Itertools;
 use model::Scenario;
-use study::compare::Comparison;
 
-request! {
-    /// Compares the model with each of its `scenarios`.
-    ScenariosRequest {
-        /// How each is run; without `scenario` and `split`.
-        run: RunRequest,
-    }
-}
-
-impl Question for ScenariosRequest {
-    type Result = Comparison;
-
-    fn prepare(self, project: &Project) -> Result<Job<Comparison>, Error> {
-        let run = self.run;
-        if run.scenario.is_some() || run.split.is_some() {
-            let why = "`scenario` and `split` are for a single run; leave them out";
-            return Err(Error::input(why).of_key("run"));
-        }
-        let (input, sets) = (project.input()?, run.sets(project));
-        let variant = |scenario: Scenario| Variant {
-            sets: [changes(&scenario), &sets].concat(),
-            name: Some(scenario.name),
-        };
-        let variants = Vec::from_iter(all(&input, &sets, "all")?.into_iter().map(variant));
-        let compare = CompareRequest {
-            seed: run.seed,
-            replications: run.replications,
-            as_assumed: run.as_assumed,
-            ..CompareRequest::default()
-        };
-        Ok(compare
-            .job(vec![input], &sets, variants)?
-            .map(|ranked| ranked.comparison))
-    }
+/// Each scenario as a changed copy of the model, in which `sets` win over its own changes.
+pub(super) fn as_variants(input: &Input, sets: &[Set]) -> Result<Vec<Variant>, Error> {
+    let variant = |scenario: Scenario| Variant {
+        sets: [changes(&scenario), sets].concat(),
+        name: Some(scenario.name),
+    };
+    Ok(all(input, sets, ALL)?.into_iter().map(variant).collect())
 }
 
 /// The changes of the scenario of this name, then `sets`, which win over them.

@@ -2,17 +2,17 @@
 
 use crate::error::diagnostics;
 use crate::range::CapacityRange;
-use crate::render::html;
 use crate::request::request;
 use crate::{Answer, Destination, Diagnostic, Error, ErrorKind, File, Job};
 use crate::{Progress, Project, Question, Render, Set, Style};
+use report::About;
 use schemars::JsonSchema;
 use serde::{Serialize, Serializer};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, PoisonError};
 use study::Options;
-use study::folder::{SavedResult, SweepFolder};
+use study::folder::SweepFolder;
 use study::objectives::Compliance;
 use study::record::Estimate;
 use study::sweep::{Cell, CellResult, Cells, Figure, Forecast, MemoryCells};
@@ -21,8 +21,9 @@ use study::sweep::{Outline, PlanError, SweepPlan, SweepRecord};
 request! {
     /// Runs all cells of the experiment that is the project's main file, in memory. [`PlannedSweep`] can keep cells
     /// elsewhere, and run a part of them.
-    SweepRequest {
-        /// The random seed of all cells; by default the model's.
+    SweepRequest with flags {
+        /// Random seed; by default the model's.
+        #[arg(value_name = "N")]
         seed: Option<u64>,
     }
 }
@@ -46,7 +47,8 @@ pub struct PlannedSweep {
     pub warnings: Vec<Diagnostic>,
     plan: SweepPlan,
     doubts: Vec<String>,
-    pub(crate) real_code: BTreeSet<String>,
+    /// Which libraries or plugins decide in its models, as sentences.
+    pub real_code: BTreeSet<String>,
     /// The model file, then the files that the models of the cells name.
     pub(super) files: Vec<PathBuf>,
 }
@@ -227,8 +229,8 @@ impl Render for SweepResult {
         report::sweep_page(self.outline(), self.record(), style)
     }
 
-    fn markdown(&self) -> Option<String> {
-        Some(report::sweep_document(self.outline(), self.record()).markdown())
+    fn markdown(&self) -> String {
+        report::sweep_document(self.outline(), self.record()).markdown()
     }
 
     fn files(&self) -> Result<Vec<File>, Error> {
@@ -236,8 +238,11 @@ impl Render for SweepResult {
     }
 
     fn report(&self, title: Option<&str>) -> Option<String> {
-        let saved = SavedResult::Sweep(Box::new(self.0.clone()));
-        Some(html(&saved, title, Some(self.manifest())))
+        let about = About {
+            manifest: Some(self.manifest()),
+            ..About::titled(title)
+        };
+        Some(report::sweep_html(self.outline(), self.record(), &about))
     }
 }
 

@@ -84,10 +84,11 @@ const MODELS: &[(&str, &str)] = &[
 const CASES: &str = include_str!("../validation/cases.csv");
 
 request! {
-    /// Compares simulated metrics with theory and measurements.
-    ValidateRequest {
-        /// Traces or load tests of the system that the model describes. Without any, the project is not used: the models that come with
-        /// stormglass are compared with queueing theory and real servers.
+    /// Compares simulated metrics with measurements. Without `against`, the project is not used: the models that come with
+    /// stormglass are compared with queueing theory and real servers.
+    ValidateRequest with flags {
+        /// Traces or load tests of the system that the model describes, in any format that `import` reads.
+        #[arg(value_name = "FILE", num_args = 1..)]
         against: Vec<PathBuf>,
     }
 }

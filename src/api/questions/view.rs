@@ -60,6 +60,6 @@ impl Question for ViewRequest {
 
 impl Render for ViewResult {
     fn page(&self, style: &Style) -> String {
-        report::text::page(&self.record, style)
+        report::run_page(&self.record, None, style)
     }
 }

@@ -2,7 +2,12 @@
 
 use super::scenarios;
 use crate::request::request;
-use crate::{Answer, Destination, Error, Job, Project, Question, Written, limits};
+use crate::{
+    Answer, Destination, Error, File, Job, Project, Question, Render, Style, Written, limits,
+};
+use report::{About, Document};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
 use study::TimeLimit;
 use study::advice::ModelFile;
 use study::weakest::{Kind, Scope, Weakest, WeakestPlan};
@@ -35,6 +40,46 @@ request! {
         /// Stop after this time, such as `30s`, and show the results so far.
         #[arg(value_name = "TIME")]
         time: Option<Written<TimeLimit>>,
+        /// Print every tipping point with its command, and the ranking by downtime.
+        verbose: bool,
+    }
+}
+
+/// The tipping points, and the sets of faults that break an SLO.
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(transparent)]
+pub struct WeakestResult {
+    /// What was found.
+    pub record: Weakest,
+    #[serde(skip)]
+    verbose: bool,
+}
+
+impl WeakestResult {
+    fn document(&self) -> Document {
+        if self.verbose {
+            report::verbose_weakest_document(&self.record)
+        } else {
+            report::weakest_document(&self.record)
+        }
+    }
+}
+
+impl Render for WeakestResult {
+    fn page(&self, style: &Style) -> String {
+        self.document().page(style)
+    }
+
+    fn markdown(&self) -> String {
+        self.document().markdown()
+    }
+
+    fn files(&self) -> Result<Vec<File>, Error> {
+        Ok(report::weakest_files(&self.record)?)
+    }
+
+    fn report(&self, title: Option<&str>) -> Option<String> {
+        Some(report::verbose_weakest_document(&self.record).html(&About::titled(title)))
     }
 }
 
@@ -46,9 +91,9 @@ fn factor(text: &str) -> Result<f64, String> {
 }
 
 impl Question for WeakestRequest {
-    type Result = Weakest;
+    type Result = WeakestResult;
 
-    fn prepare(self, project: &Project) -> Result<Job<Weakest>, Error> {
+    fn prepare(self, project: &Project) -> Result<Job<WeakestResult>, Error> {
         self.check_ranges()?;
         factor(&self.effort.to_string()).map_err(|why| Error::input(why).of_key("effort"))?;
         let input = project.input()?;
@@ -75,7 +120,12 @@ impl Question for WeakestRequest {
                 study::weakest::weakest(&input.template, &loaded, file, &plan, progress)
                     .map_err(|error| Error::located(error, &input.file, &loaded))?;
             record.warnings.splice(..0, crate::range::doubts([&loaded]));
-            Ok(Answer::new(record.violations, true, record))
+            let (violations, verbose) = (record.violations, self.verbose);
+            Ok(Answer::new(
+                violations,
+                true,
+                WeakestResult { record, verbose },
+            ))
         })
         .with_real_code(real_code)
         .within(time))

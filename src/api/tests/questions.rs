@@ -102,7 +102,7 @@ fn models_variants_and_scenarios_are_compared() {
     for request in [
         json!({"compare": {"others": ["other.yaml"], "replications": 2}}),
         json!({"compare": {"with": [with], "replications": 2}}),
-        json!({"scenarios": {"run": {"replications": 2}}}),
+        json!({"compare": {"pairs_only": true, "scenario": ["all"], "replications": 2}}),
     ] {
         let found = result(json!({"request": request, "files": {"other.yaml": other}}));
         let mut differences = found["differences"].as_array().unwrap().iter();
@@ -172,7 +172,11 @@ fn imported_and_synthetic_models_are_valid() {
     // The model of the project is no file that an import knows.
     let all = ask(json!({"import": {}}));
     assert!(all["notes"].to_string().contains("model.yaml"), "{all}");
-    for made in [imported, ask(json!({"synthetic": {"services": 5}}))] {
+    for made in [
+        imported,
+        ask(json!({"new": {}})),
+        ask(json!({"new": {"like": "alibaba", "services": 5}})),
+    ] {
         let found =
             result(json!({"request": {"check": {}}, "files": {"model.yaml": made["model"]}}));
         assert_eq!(found["valid"], true);
@@ -233,6 +237,21 @@ fn errors_are_data_and_name_no_flag() {
             "no metric",
         ),
         (
+            json!({"request": {"compare": {"under_faults": true, "replications": 4}}}),
+            "input",
+            r#""key":"replications""#,
+        ),
+        (
+            json!({"request": {"compare": {"tolerance": 2}}}),
+            "input",
+            "needs `under_faults`",
+        ),
+        (
+            json!({"request": {"compare": {"pairs_only": true, "scenario": ["slow"]}}}),
+            "input",
+            r#""key":"scenario""#,
+        ),
+        (
             json!({"request": {"capacity": {"replications": 0}}}),
             "input",
             r#""key":"replications""#,
@@ -253,7 +272,7 @@ fn errors_are_data_and_name_no_flag() {
             "services.web.workers=1..100",
         ),
         (
-            json!({"request": {"synthetic": {"services": 0}}}),
+            json!({"request": {"new": {"like": "alibaba", "services": 0}}}),
             "input",
             "from 1 to 10000",
         ),

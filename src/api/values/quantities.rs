@@ -71,7 +71,7 @@ impl FromStr for PositiveDuration {
     }
 }
 
-/// A quantity as models write it. They refuse `10 s`, `.5s` and `1e3/s`, but version 0.1.0 takes them in options.
+/// A quantity as models write it. Options also take `10 s`, `.5s` and `1e3/s`, which models refuse.
 fn plain(text: &str) -> String {
     let text = text.replace(' ', "");
     let (number, unit) = text.split_at(text.find(['/', '%']).unwrap_or(0));

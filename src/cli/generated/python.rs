@@ -12,6 +12,11 @@ use study::{Knob, size::Varied};
 /// The width of lines that ruff accepts.
 const WIDTH: usize = 100;
 
+/// The commands that have no method, or one that `model.py` and `experiment.py` write by hand, since it takes models, mappings or files.
+const NOT_GENERATED: [&str; 9] = [
+    "check", "compare", "explain", "export", "import", "new", "run", "sweep", "validate",
+];
+
 /// Whether the package has a class of this name for a result.
 fn has_class(name: &str) -> bool {
     let file = concat!(
@@ -82,6 +87,9 @@ struct Question<'a> {
 impl<'a> Question<'a> {
     /// `requests` and `results` are the definitions of the two schemas.
     fn of(command: &'a Command, requests: &'a Value, results: &'a Value) -> Option<Self> {
+        if NOT_GENERATED.contains(&command.get_name()) {
+            return None;
+        }
         // Clap makes a group of the flags of each struct, under its name.
         let mut groups = command.get_groups();
         let group = groups.find(|group| group.get_id().as_str().ends_with("Request"))?;
@@ -101,7 +109,12 @@ impl<'a> Question<'a> {
         Some(Self {
             command,
             about: about.split("\n\n").next().unwrap(),
-            keys: group.get_args().map(key).collect(),
+            // `with` is a keyword of Python.
+            keys: group
+                .get_args()
+                .filter(|name| *name != "with")
+                .map(key)
+                .collect(),
             class: class.filter(|class| has_class(class)),
         })
     }

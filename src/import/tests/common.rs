@@ -54,7 +54,7 @@ pub(crate) fn run(files: &[(&str, &[u8])]) -> Result<Imported, Unreadable> {
         name: "test".into(),
         ..Options::default()
     };
-    import(sources, &options)
+    import(sources, &options).imported
 }
 
 /// Writes the files as one input of the fuzzer into the folder that `STORMGLASS_FUZZ_SEEDS` names, if it is set.

@@ -1,7 +1,7 @@
 //! The import of a whole repository invents no service, call or workload, and counts none twice. The files are invented.
 
 use std::collections::BTreeSet;
-use stormglass_import::{Importer, Options, Source};
+use stormglass_import::{Options, Outcome, Source, import};
 
 /// The parts of an imported model.
 struct Parts {
@@ -26,11 +26,7 @@ fn check(files: &[(&str, &str)], expected: &str) -> Parts {
         name: "test".into(),
         ..Options::default()
     };
-    let (imported, findings) = stormglass_import::import_with_hints(
-        &Importer::new(&options),
-        &Default::default(),
-        sources.collect(),
-    );
+    let Outcome { imported, findings } = import(sources.collect(), &options);
     let model = imported.unwrap().model;
     assert!(
         model::read(&model, "imported.yaml", &(), &[]).is_ok(),

@@ -171,6 +171,7 @@ class Searches:
         seed: int | None = None,
         as_assumed: bool = False,
         time: str | None = None,
+        verbose: bool = False,
         load: str | None = None,
         threads: int | None = None,
         progress: Progress = None,
@@ -190,6 +191,7 @@ class Searches:
             as_assumed: Use the assumed values as they are, and skip the sensitivity check of their
                 ranges.
             time: Stop after this time, such as `30s`, and show the results so far.
+            verbose: Print every tipping point with its command, and the ranking by downtime.
         """
         asked = request(
             "weakest",
@@ -201,6 +203,7 @@ class Searches:
             seed=seed,
             as_assumed=as_assumed,
             time=optional(time),
+            verbose=verbose,
         )
         return Weakest(self._project.at(load).ask(asked, threads, progress))
 

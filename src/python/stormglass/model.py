@@ -184,6 +184,7 @@ class Model(Searches):
         scenario: str | None = None,
         split: int | None = None,
         as_assumed: bool = False,
+        verbose: bool = False,
         threads: int | None = None,
         progress: Progress = None,
     ) -> Run:
@@ -195,6 +196,7 @@ class Model(Searches):
             warmup: The time at the start that is not measured; by default the model's.
             scenario: One of the model's `scenarios`.
             split: Splits a long run into this many parallel parts, each with its own warm-up.
+            verbose: Shows all SLOs, incidents and tables, and not only one screen.
         """
         asked = request(
             "run",
@@ -205,6 +207,7 @@ class Model(Searches):
             scenario=scenario,
             split=split,
             as_assumed=as_assumed,
+            verbose=verbose,
         )
         return Run(self._project.at(load).ask(asked, threads, progress))
 
@@ -235,8 +238,9 @@ class Model(Searches):
             verbose: Shows all details, and not only one screen.
             time: Stop after this time, such as `30s`, and show the results so far.
         """
-        run = request(
-            "run",
+        given = [_variant(name, changes) for name, changes in dict(others).items()]
+        asked = request(
+            "explain",
             seed=seed,
             replications=replications,
             duration=optional(duration),
@@ -244,12 +248,11 @@ class Model(Searches):
             scenario=scenario,
             split=split,
             as_assumed=as_assumed,
+            no_fixes=no_cures,
+            verbose=verbose,
+            time=optional(time),
+            **{"with": given},
         )
-        given = [_variant(name, changes) for name, changes in dict(others).items()]
-        explain = request(
-            "explain", **run, **{"with": given}, no_cures=no_cures, time=optional(time)
-        )
-        asked = request("diagnose", **explain, verbose=verbose)
         return Explanation(self._project.at(load).ask(asked, threads, progress))
 
     def export(
@@ -324,15 +327,11 @@ class Model(Searches):
             correction=correction,
             as_assumed=as_assumed,
             time=optional(time),
-        )
-        ranked = request(
-            "rank",
-            compare=asked["compare"],
             setting=texts(setting) or None,
             scenario=texts(scenario),
             verbose=verbose,
         )
-        return Comparison(project.ask(ranked, threads, progress))
+        return Comparison(project.ask(asked, threads, progress))
 
     def compare_under_faults(
         self,
@@ -357,7 +356,8 @@ class Model(Searches):
         """
         project, settings = self._beside([new], load)
         asked = request(
-            "change",
+            "compare",
+            under_faults=True,
             settings=settings,
             tolerance=tolerance,
             max_replications=max_replications,

@@ -91,7 +91,7 @@ def test_a_cure_can_be_applied() -> None:
 def test_the_command_reads_a_saved_run(shop: Model, command: Command) -> None:
     run = shop.run()
     assert run.save() == Path("output/shop")
-    explained = command("explain", "output/shop", "--no-cures", "--format", "json").stdout
+    explained = command("explain", "output/shop", "--no-fixes", "--format", "json").stdout
     assert json.loads(explained) == shop.explain(no_cures=True).data
 
     def unconfirmed(part: dict[str, object]) -> dict[str, object]:

@@ -2,6 +2,7 @@
 
 import inspect
 import json
+from collections.abc import Callable
 from typing import Any
 
 import pytest
@@ -14,30 +15,29 @@ from stormglass._searches import Searches
 QUESTIONS = {
     "check": (Model.check, stormglass.Check),
     "run": (Model.run, stormglass.Run),
-    "diagnose": (Model.explain, stormglass.Explanation),
+    "explain": (Model.explain, stormglass.Explanation),
     "trace": (Model.trace, stormglass.Traces),
-    "rank": (Model.compare, stormglass.Comparison),
+    "compare": (Model.compare, stormglass.Comparison),
     "sweep": (stormglass.sweep, stormglass.Sweep),
     "capacity": (Model.capacity, stormglass.Capacity),
     "stability": (Model.stability, stormglass.Stability),
     "size": (Model.size, stormglass.Size),
     "tune": (stormglass.tune, stormglass.Tune),
-    "change": (Model.compare_under_faults, stormglass.Change),
     "weakest": (Model.weakest, stormglass.Weakest),
     "review": (Model.review, stormglass.Review),
     "fit": (Model.fit, stormglass.Fit),
     "export": (Model.export, stormglass.Export),
     "import": (Model.imported, stormglass.Import),
 }
-ONLY_OF_THE_COMMAND = {"capacities", "explain", "replay", "scenarios", "synthetic", "validate"}
-ONLY_OF_THE_PAGE = {"compare", "complete", "cures", "edit", "outline", "proof", "tables", "view"}
+ONLY_OF_THE_COMMAND = {"new", "replay", "validate"}
+ONLY_OF_THE_PAGE = {"complete", "cures", "edit", "outline", "proof", "tables", "view"}
 #: Arguments that are no keys of a request.
 OWN = {"self", "experiment", "new", "load", "threads", "progress", "client", "out"}
-#: Keys that have no argument: models stand for those of settings; `explain` has those of `run`.
+#: Keys that have no argument: models stand for those of settings, and `with` is a keyword.
 HIDDEN = {
-    "rank": {"compare", "with", "settings"},
-    "change": {"others", "with", "settings"},
-    "diagnose": {"explain", "run", "with"},
+    "capacity": {"others", "with", "settings"},
+    "compare": {"with", "settings", "pairs_only", "under_faults", "tolerance"},
+    "explain": {"with", "no_fixes"},
 }
 
 
@@ -46,15 +46,28 @@ def by_question(command: Command, schema: str, union: str) -> dict[str, dict[str
     defs = json.loads(command("schema", schema).stdout)["$defs"]
 
     def keys(node: dict[str, Any]) -> dict[str, Any]:
-        return (
-            keys(defs[node["$ref"].split("/")[-1]])
-            if "$ref" in node
-            else node.get("properties", {})
-        )
+        if "$ref" in node:
+            return keys(defs[node["$ref"].split("/")[-1]])
+        found: dict[str, Any] = dict(node.get("properties", {}))
+        for alternative in node.get("anyOf", []):
+            found |= keys(alternative)
+        return found
 
     return {
         name: keys(it) for one in defs[union]["oneOf"] for name, it in one["properties"].items()
     }
+
+
+def defaults(method: Callable[..., Any]) -> dict[str, Any]:
+    """Those of the arguments that stand for keys, all of which the docstrings must describe."""
+    found = {
+        name: [] if it.default in ((), it.empty) else it.default
+        for name, it in inspect.signature(method).parameters.items()
+        if name not in OWN
+    }
+    told = f"{method.__doc__}{Model.__doc__}{Model.run.__doc__ if method is Model.explain else ''}"
+    assert [name for name in found if f"{name}:" not in told] == []
+    return found
 
 
 @pytest.mark.parametrize("question", QUESTIONS)
@@ -62,29 +75,29 @@ def test_arguments_and_defaults(command: Command, question: str) -> None:
     requests = by_question(command, "message", "Request")
     generated = requests.keys() & vars(Searches)
     assert requests.keys() == QUESTIONS.keys() | generated | ONLY_OF_THE_COMMAND | ONLY_OF_THE_PAGE
-    inner = {"diagnose": requests["explain"] | requests["run"], "rank": requests["compare"]}
-    keys = requests[question] | inner.get(question, {})
+    keys = requests[question]
     expected = {
         key: it["default"] for key, it in keys.items() if key not in HIDDEN.get(question, ())
     }
-    if question == "diagnose":
-        # `with` is a keyword of Python.
-        expected["others"] = keys["with"]["default"]
-    if question == "rank":
+    if question == "explain":
+        expected |= {"others": keys["with"]["default"], "no_cures": keys["no_fixes"]["default"]}
+    if question == "compare":
         # An empty list is sent as null.
-        expected["setting"] = []
+        expected |= {"setting": [], "max_replications": 200}
+        assert "by default 200 with" in keys["max_replications"]["description"]
     method, _ = QUESTIONS[question]
-    found = {
-        name: [] if it.default in ((), it.empty) else it.default
-        for name, it in inspect.signature(method).parameters.items()
-        if name not in OWN
-    }
-    assert found == expected
-    told = f"{method.__doc__}{Model.__doc__}{Model.run.__doc__ if question == 'diagnose' else ''}"
-    assert [name for name in found if f"{name}:" not in told] == []
+    assert defaults(method) == expected
+
+
+def test_a_comparison_under_faults_has_the_keys_that_apply_to_it(command: Command) -> None:
+    keys = by_question(command, "message", "Request")["compare"]
+    expected = {key: keys[key]["default"] for key in ("tolerance", "seed", "as_assumed", "time")}
+    assert defaults(Model.compare_under_faults) == expected | {"max_replications": 32}
+    assert "32 of each case" in keys["max_replications"]["description"]
 
 
 def test_declared_attributes_are_keys_of_the_results(command: Command) -> None:
     results = by_question(command, "reply", "AnyResult")
-    for question, (_, result) in QUESTIONS.items():
+    classes = [(question, result) for question, (_, result) in QUESTIONS.items()]
+    for question, result in [*classes, ("compare", stormglass.Change)]:
         assert inspect.get_annotations(result).keys() <= results[question].keys(), question

@@ -335,7 +335,7 @@ fn plot(
 ///
 /// # Errors
 /// When one cannot be drawn, which is a defect of this crate.
-pub fn draw(record: &Capacity) -> Result<Vec<Chart>, Error> {
+pub(crate) fn draw(record: &Capacity) -> Result<Vec<Chart>, Error> {
     slide::draw_all(&pictures(record), &alarm(record))
 }
 

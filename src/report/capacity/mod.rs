@@ -4,8 +4,8 @@ pub(crate) mod chart;
 pub(crate) mod designs;
 mod page;
 
+pub use page::capacity_document;
 pub(crate) use page::{FARTHEST, is_overloaded, misses_at_any_load, name};
-pub use page::{capacity_document, capacity_html, capacity_page};
 
 use crate::media::chart::Chart;
 use crate::media::data::{Cells, DataTable};

@@ -3,8 +3,7 @@
 use super::chart;
 use crate::media::chart::plot::ValueFormat;
 use crate::media::document::{Cell, Document, Media, Role, Table};
-use crate::media::html::About;
-use crate::style::{Style, Tone, verdict_mark};
+use crate::style::{Tone, verdict_mark};
 use crate::units::interval::figure_within;
 use crate::units::{
     self, availability, figure, joined, load, load_between, load_so_far, objective_name, only_if,
@@ -25,16 +24,6 @@ const MAX_WARNINGS: usize = 5;
 /// The largest number of limits that get columns of their own, and that a sentence names.
 const MAX_COLUMNS: usize = 2;
 const MAX_NAMED: usize = 4;
-
-/// [`capacity_document`] for the terminal.
-pub fn capacity_page(record: &Capacity, style: &Style) -> String {
-    capacity_document(record).page(style)
-}
-
-/// [`capacity_document`] as a report.
-pub fn capacity_html(record: &Capacity, about: &About) -> String {
-    capacity_document(record).html(about)
-}
 
 /// The answers first, then the curve behind each, then how they were measured.
 pub fn capacity_document(record: &Capacity) -> Document {

@@ -1,4 +1,4 @@
-use super::{capacity_files, capacity_page};
+use super::{capacity_document, capacity_files};
 use crate::media::chart::picture::Body;
 use crate::media::chart::plot::Plot;
 use crate::media::chart::slide::tests::says;
@@ -119,7 +119,7 @@ pub(crate) fn record() -> Capacity {
 
 #[test]
 fn the_page_says_what_was_found() {
-    let page = capacity_page(&record(), &Style::default());
+    let page = capacity_document(&record()).page(&Style::default());
     for says in [
         "Capacity of mm1 for users\n  ✓ 69.3/s (between 68.2/s and 70.1/s)\n",
         "limited by: p99 ≤ 150 ms",
@@ -140,7 +140,9 @@ fn the_page_says_what_was_found() {
 fn of_many_limits_only_the_first_are_named() {
     let mut record = record();
     record.cases[0].limits = vec![objective(); 7];
-    let page = capacity_page(&record, &Style::default()).replace("\n      ", " ");
+    let page = capacity_document(&record)
+        .page(&Style::default())
+        .replace("\n      ", " ");
     let named = ["p99 ≤ 150 ms"; 4].join(", ");
     assert!(page.contains(&format!("by: {named} and 3 more")), "{page}");
 }
@@ -154,7 +156,7 @@ fn degraded_answers_stand_beside_the_capacity() {
     for one in &mut case.loads {
         one.degraded = estimate(0.999, 0.0);
     }
-    let page = capacity_page(&record, &Style::default());
+    let page = capacity_document(&record).page(&Style::default());
     assert!(
         page.contains("99.9 % of the responses at 68.2/s are degraded"),
         "{page}"
@@ -162,7 +164,9 @@ fn degraded_answers_stand_beside_the_capacity() {
     assert!(page.contains("available  degraded"), "{page}");
     let case = &mut record.cases[0];
     (case.outcome, case.capacity, case.low, case.high) = (Outcome::Above, None, Some(140.0), None);
-    let page = capacity_page(&record, &Style::default()).replace("\n    ", " ");
+    let page = capacity_document(&record)
+        .page(&Style::default())
+        .replace("\n    ", " ");
     let says = "! above 140/s: nothing limits the load up to 4.67 times the model's own, but 99.9 % of the responses \
                 there are degraded";
     assert!(page.contains(says), "{page}");
@@ -180,13 +184,10 @@ fn the_table_shows_what_limits_the_load() {
     };
     record.objectives = vec![delay.clone()];
     record.cases[0].limits = vec![delay];
-    let page = capacity_page(
-        &record,
-        &Style {
-            width: 120,
-            ..Style::default()
-        },
-    );
+    let page = capacity_document(&record).page(&Style {
+        width: 120,
+        ..Style::default()
+    });
     assert!(page.contains("queues.jobs: delay p99       SLOs"), "{page}");
 }
 
@@ -198,7 +199,7 @@ fn pages_keep_to_their_width_and_letters() {
             unicode: false,
             ..Style::default()
         };
-        let page = capacity_page(&record(), &style);
+        let page = capacity_document(&record()).page(&style);
         assert!(page.is_ascii(), "{page}");
         for line in page.lines() {
             assert!(line.width() <= width, "{width}: {line}");
@@ -214,7 +215,7 @@ fn nothing_found_is_said_in_words() {
     (case.outcome, case.capacity, case.low, case.headroom) = (Outcome::Below, None, None, None);
     case.lost = vec!["db".into()];
     case.unaware = vec!["db".into(), "web".into()];
-    let page = capacity_page(&none, &Style::default());
+    let page = capacity_document(&none).page(&Style::default());
     assert!(page.contains("✗ none: no tested load"), "{page}");
     assert!(page.contains("no instance of `db` is left"), "{page}");
     // Both are reasons, and only the second may be the one that counts.
@@ -223,18 +224,18 @@ fn nothing_found_is_said_in_words() {
         "{page}"
     );
     none.cases[0].loads[0].verdict = Verdict::Unclear;
-    let page = capacity_page(&none, &Style::default());
+    let page = capacity_document(&none).page(&Style::default());
     assert!(page.contains("! not known: even at low loads"), "{page}");
     none.stopped = Some("stopped by the user".into());
     none.cases[0].outcome = Outcome::Unfinished;
-    let page = capacity_page(&none, &Style::default());
+    let page = capacity_document(&none).page(&Style::default());
     assert!(
         page.contains("· not known yet") && page.contains("! stopped"),
         "{page}"
     );
     let case = &mut none.cases[0];
     (case.outcome, case.low, case.high) = (Outcome::Above, Some(640.0), None);
-    let page = capacity_page(&none, &Style::default());
+    let page = capacity_document(&none).page(&Style::default());
     assert!(page.contains("✓ above 640/s"), "{page}");
 }
 
@@ -295,10 +296,7 @@ fn charts_mark_the_load_of_today() {
         title: None,
         manifest: None,
     };
-    let page = crate::html(
-        &study::folder::SavedResult::Capacity(Box::new(record())),
-        &about,
-    );
+    let page = capacity_document(&record()).html(&about);
     let marks = page.matches("<span data-x=\"30\"").count();
     assert_eq!(marks, 2, "latency and availability");
     assert!(page.contains(">baseline 30/s</span>"));
@@ -343,7 +341,9 @@ fn plots(record: &Capacity, chart: usize) -> Vec<Plot> {
 
 #[test]
 fn a_system_that_answers_nothing_has_a_reason_and_a_remedy_but_no_table() {
-    let page = capacity_page(&without_a_zone(), &Style::default()).replace("\n      ", " ");
+    let page = capacity_document(&without_a_zone())
+        .page(&Style::default())
+        .replace("\n      ", " ");
     for says in [
         "availability is 44 % at 5/s, and 1 % at 70/s",
         "no instance of `db` is left",
@@ -371,10 +371,7 @@ fn loads_that_miss_any_objective_look_missed() {
     ] {
         assert!(says(latency, text), "{text}");
     }
-    let page = crate::html(
-        &study::folder::SavedResult::Capacity(Box::new(record)),
-        &crate::media::html::About::default(),
-    );
+    let page = capacity_document(&record).html(&crate::media::html::About::default());
     assert_eq!(page.matches("<path class=\"missed\"").count(), 4);
 }
 
@@ -440,13 +437,11 @@ fn a_capacity_below_the_load_of_today_is_not_good() {
         (69.0, "!", "70.1/s): about the baseline of 69/s\n"),
         (80.0, "✗", "70.1/s): less than the baseline of 80/s\n"),
     ] {
-        let page = capacity_page(
-            &Capacity {
-                own_load,
-                ..record()
-            },
-            &Style::default(),
-        );
+        let page = capacity_document(&Capacity {
+            own_load,
+            ..record()
+        })
+        .page(&Style::default());
         let says = format!("{sign} 69.3/s (between 68.2/s and {end}");
         assert!(page.contains(&says), "no {says:?} in\n{page}");
     }
@@ -457,7 +452,9 @@ fn a_capacity_below_the_load_of_today_is_not_good() {
 fn the_remedy_is_for_every_reason() {
     let mut record = without_a_zone();
     record.cases[1].unaware = vec!["db".into(), "web".into()];
-    let page = capacity_page(&record, &Style::default()).replace("\n      ", " ");
+    let page = capacity_document(&record)
+        .page(&Style::default())
+        .replace("\n      ", " ");
     assert!(
         page.contains("a `discovery` with a `health_check`; and give `db` more `instances`"),
         "{page}"

@@ -60,6 +60,6 @@ fn interval(one: &ChangedFigure) -> Interval {
 ///
 /// # Errors
 /// When it cannot be drawn, which is a defect of this crate.
-pub fn draw(record: &Change) -> Result<Chart, Error> {
+pub(crate) fn draw(record: &Change) -> Result<Chart, Error> {
     slide::draw(&picture(record), "")
 }

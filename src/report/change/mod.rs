@@ -5,9 +5,8 @@ pub(crate) mod chart;
 use crate::media::chart::Chart;
 use crate::media::data::DataTable;
 use crate::media::document::{Document, Media, Table};
-use crate::media::html::About;
 use crate::media::{Error, File};
-use crate::style::{Style, Tone};
+use crate::style::Tone;
 use crate::units::amount::Amount;
 use crate::units::{figure, joined, listed, only_if, plural};
 use crate::words::metric::{from_to, metric};
@@ -15,21 +14,6 @@ use study::change::{Change, ChangeCase, ChangeOutcome, ChangedFigure};
 
 /// The most cases of each outcome that a summary shows.
 const SHOWN: usize = 4;
-
-/// [`change_document`] in a few lines of Markdown.
-pub fn change_markdown(record: &Change) -> String {
-    change_document(record).markdown()
-}
-
-/// [`change_document`] for the terminal.
-pub fn change_page(record: &Change, style: &Style) -> String {
-    change_document(record).page(style)
-}
-
-/// [`change_document`] as a report.
-pub fn change_html(record: &Change, about: &About) -> String {
-    change_document(record).html(about)
-}
 
 /// The verdict, and the cases that differ.
 pub fn change_document(record: &Change) -> Document {
@@ -106,7 +90,7 @@ pub fn change_files(record: &Change) -> Result<Vec<File>, Error> {
         .number("half_width", |(_, one)| Some(one.half_width))
         .number("tolerance", |(_, one)| Some(one.tolerance))
         .text("outcome", |(_, one)| one.outcome.name());
-    let summary = File::new("change.md", change_markdown(record).into_bytes());
+    let summary = File::new("change.md", change_document(record).markdown().into_bytes());
     let mut files = vec![summary, table.csv("change")?];
     files.extend(Chart::files(chart::draw(record)?));
     Ok(files)

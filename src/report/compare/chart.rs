@@ -137,7 +137,7 @@ pub(crate) fn around_zero(unit: Unit, far: f64) -> Axis {
 ///
 /// # Errors
 /// When it cannot be drawn, which is a defect of this crate.
-pub fn draw(record: &Comparison) -> Result<Chart, Error> {
+pub(crate) fn draw(record: &Comparison) -> Result<Chart, Error> {
     slide::draw(&picture(record), &alarm(record))
 }
 

@@ -11,8 +11,8 @@ mod runs;
 pub(crate) mod scenarios;
 pub(crate) mod sentences;
 
+pub use page::compare_document;
 pub(crate) use page::{changes, verdicts, with_opening};
-pub use page::{compare_document, compare_html, compare_markdown, compare_page};
 
 use crate::media::data::DataTable;
 use crate::media::{Error, File};

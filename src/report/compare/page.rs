@@ -7,8 +7,7 @@ use super::sentences::{
     repeated_call, several, signed, verdict,
 };
 use crate::media::document::{Cell, Document, Media, Table};
-use crate::media::html::About;
-use crate::style::{Style, Tone, verdict_mark};
+use crate::style::{Tone, verdict_mark};
 use crate::units::{NOTHING, bound, figure, plural, seconds, three_digits};
 use crate::words::metric::{is_maximum, metric};
 use crate::words::shorten::broken;
@@ -20,21 +19,6 @@ use study::{Figure, Kind};
 const MAX_TABLES: usize = 6;
 /// The number of differences in all verdicts together that HTML does not fold.
 const UNFOLDED: usize = 6;
-
-/// [`compare_document`] as Markdown.
-pub fn compare_markdown(record: &Comparison) -> String {
-    compare_document(record).markdown()
-}
-
-/// [`compare_document`] for the terminal.
-pub fn compare_page(record: &Comparison, style: &Style) -> String {
-    compare_document(record).page(style)
-}
-
-/// [`compare_document`] as a report.
-pub fn compare_html(record: &Comparison, about: &About) -> String {
-    compare_document(record).html(about)
-}
 
 /// Verdicts first, then the figures, then how they were measured.
 pub fn compare_document(record: &Comparison) -> Document {

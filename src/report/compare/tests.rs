@@ -1,5 +1,5 @@
 use super::sentences::sentence;
-use super::{compare_files, compare_page};
+use super::{compare_document, compare_files};
 use crate::media::chart::slide::tests::labels;
 use crate::style::Style;
 use crate::units::amount::Amount;
@@ -160,7 +160,7 @@ fn verdicts_are_sentences() {
 fn a_latency_is_no_better_if_fewer_requests_succeed() {
     let page = |loss: f64| {
         let record = record(vec![availability(-loss, 0.0004), p99(-12.3, 3.1)]);
-        compare_page(&record, &Style::default())
+        compare_document(&record).page(&Style::default())
     };
     let says = "! p99 90 ms → 77.7 ms, but fewer requests succeed";
     assert!(page(0.0031).contains(says), "{}", page(0.0031));
@@ -193,7 +193,7 @@ fn the_page_begins_with_the_verdict_and_keeps_its_width() {
             unicode,
             ..Style::default()
         };
-        let page = compare_page(&record, &style);
+        let page = compare_document(&record).page(&style);
         let first = style.printable("worse: availability 90 % → 89.7 %");
         let start = format!("B against shop\n  policies.charge.retry.attempts=1\n  {first}\n");
         assert!(page.starts_with(&start), "{page}");
@@ -264,10 +264,7 @@ fn a_report_is_not_green_for_a_setting_that_is_better_but_misses_its_objectives(
             sure: true,
             objectives: Vec::new(),
         });
-        crate::html(
-            &study::folder::SavedResult::Comparison(Box::new(record)),
-            &crate::media::html::About::default(),
-        )
+        compare_document(&record).html(&crate::media::html::About::default())
     };
     assert!(
         page(objectives::Verdict::Met)

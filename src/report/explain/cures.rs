@@ -20,7 +20,7 @@ const MAX_METRICS: usize = 3;
 /// More of what gets worse with a fix is only under `--verbose`.
 const MAX_DRAWBACKS: usize = 2;
 
-/// Changes of settings and of code, in the order of their ranking. Folders of older versions rank only the settings.
+/// Changes of settings and of code, in the order of their ranking.
 pub(crate) fn ranked<'a>(cures: &'a [Cure], search: &'a CureSearch) -> Vec<&'a Cure> {
     let reworks = search.reworks.iter().filter(|cure| cure.rank.is_some());
     Vec::from_iter(cures.iter().chain(reworks).sorted_by_key(|cure| cure.rank))

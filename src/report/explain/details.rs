@@ -2,7 +2,7 @@
 //! [`study::explain`] finds the explanation.
 
 use crate::media::document::{Document, Role};
-use crate::style::{Style, Tone};
+use crate::style::Tone;
 use crate::units::{clock, count, percent, seconds};
 use itertools::Itertools;
 use std::cmp::Reverse;
@@ -15,23 +15,6 @@ const MAX_CHAINS: usize = 6;
 const MIN_SHARE: f64 = 0.05;
 /// If there are more roots than this, the others are only in the JSON.
 const MAX_ROOTS: usize = 4;
-
-/// [`explanation_document`] for the terminal.
-pub fn explanation(it: &Explanation, style: &Style) -> String {
-    explanation_document(it).page(style)
-}
-
-/// The complete explanation.
-pub fn explanation_document(it: &Explanation) -> Document {
-    Document::write(|doc| {
-        let doubts = it
-            .findings
-            .iter()
-            .filter(|one| one.kind == FindingKind::Doubt);
-        doubts.for_each(|one| doc.warning(&one.words));
-        details(it, doc);
-    })
-}
 
 pub(super) fn details(it: &Explanation, doc: &mut Document) {
     let bursts = match it.bursts.len() {

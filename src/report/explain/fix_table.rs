@@ -23,7 +23,7 @@ enum Row<'a> {
     Declined(&'a Cure),
 }
 
-/// The SLO that the table shows; `None` in a folder of an older version, which has only the lost work.
+/// The SLO that the table shows; without one, it shows the lost work.
 pub(crate) fn stake(search: &CureSearch) -> Option<&Objective> {
     Some(&at_stake(&search.table.as_ref()?.today.first()?.slos)?.objective)
 }

@@ -348,7 +348,7 @@ pub(crate) fn case(case: Case) -> &'static str {
 }
 
 /// The names of a bottleneck's owner and of its resource, such as `catalog` and `workers`.
-pub(crate) fn resource(used: &Bottleneck) -> (String, String) {
+pub fn resource(used: &Bottleneck) -> (String, String) {
     let (service, queue) = (&used.service, used.queue.as_ref().unwrap_or(&used.service));
     let (owner, kind) = match (used.resource, &used.pool) {
         _ if let Some(node) = &used.node => return (format!("node {node}"), "CPU".to_owned()),
@@ -407,7 +407,7 @@ pub(crate) fn recovery(surge: &Overload) -> String {
     [recovery].into_iter().chain(harm).join(", with ")
 }
 
-/// The unit of downtime in `recommendations.csv`, as it was released.
+/// The unit of downtime in `recommendations.csv`.
 pub(crate) fn downtime_unit(record: &Review) -> &'static str {
     if is_estimate(record) {
         "bad minutes a year at guessed rates"

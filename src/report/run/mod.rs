@@ -2,7 +2,7 @@
 
 pub(crate) mod availability;
 pub(crate) mod chart;
-pub mod csv_files;
+mod csv_files;
 pub(crate) mod html;
 pub(crate) mod text;
 
@@ -14,17 +14,17 @@ use study::record::RunRecord;
 ///
 /// # Errors
 /// When a table or a chart cannot be formed, which is a defect of this crate.
-pub fn files(record: &RunRecord) -> Result<Vec<File>, Error> {
-    let mut files = tables(record)?;
+pub fn run_files(record: &RunRecord) -> Result<Vec<File>, Error> {
+    let mut files = run_tables(record)?;
     files.extend(chart::draw(record)?.into_iter().flat_map(Chart::files));
     Ok(files)
 }
 
-/// The tables among the [`files`] of a run, which take much less time than its charts.
+/// The tables among the [`run_files`] of a run, which take much less time than its charts.
 ///
 /// # Errors
 /// Only by a bug.
-pub fn tables(record: &RunRecord) -> Result<Vec<File>, Error> {
+pub fn run_tables(record: &RunRecord) -> Result<Vec<File>, Error> {
     let mut files = csv_files::figures(record)?;
     let timeseries = File::new("timeseries.csv", csv_files::timeseries(record)?);
     // After `summary.csv`.

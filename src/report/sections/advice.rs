@@ -2,17 +2,12 @@
 
 use crate::media::File;
 use crate::media::document::{Document, WIDE};
-use crate::style::{Style, Tone};
+use crate::style::Tone;
 use study::advice::{Advice, Export, FileChange};
 
 /// The name of the diff of those files in a result folder.
 pub(crate) const DIFF: &str = "files.patch";
 const KUSTOMIZE: &str = "kustomize-patches.yaml";
-
-/// [`export_document`] for the terminal.
-pub fn export_page(export: &Export, style: &Style) -> String {
-    export_document(export).page(style)
-}
 
 /// What an export changes, and what is left to do by hand.
 pub fn export_document(export: &Export) -> Document {

@@ -41,7 +41,7 @@ pub(crate) fn depends(record: &Comparison, of: &Difference) -> bool {
 }
 
 /// The range of the capacity with everything up, if it is so wide that a result leads with it.
-pub(crate) fn wide_capacity(ranges: Option<&Ranges>) -> Option<String> {
+pub fn wide_capacity(ranges: Option<&Ranges>) -> Option<String> {
     let mut all = ranges?.figures.iter();
     let range =
         all.find(|range| range.subject.metric == CAPACITY && range.subject.setting.is_none())?;

@@ -3,6 +3,7 @@
 pub(crate) mod advice;
 pub mod assumptions;
 pub(crate) mod criteria;
+pub(crate) mod notes;
 pub(crate) mod objectives;
 pub(crate) mod recovery;
 pub(crate) mod slo_cells;

@@ -41,6 +41,6 @@ pub(crate) fn picture(record: &Size) -> Picture {
 ///
 /// # Errors
 /// When it cannot be drawn, which is a defect of this crate.
-pub fn draw(record: &Size) -> Result<Chart, Error> {
+pub(crate) fn draw(record: &Size) -> Result<Chart, Error> {
     slide::draw(&picture(record), "")
 }

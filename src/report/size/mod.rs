@@ -5,11 +5,10 @@ pub(crate) mod chart;
 use crate::media::chart::Chart;
 use crate::media::data::{Cells, DataTable};
 use crate::media::document::{Document, Table};
-use crate::media::html::About;
 use crate::media::{Error, File};
 use crate::sections::advice::{missing_patch, to_try};
 use crate::sections::assumptions::{lead, open_bottleneck, side};
-use crate::style::{Style, Tone};
+use crate::style::Tone;
 use crate::units::{NOTHING, amount, listed, load, only_if, plural, quoted, seconds, three_digits};
 use crate::words::bottleneck;
 use crate::words::search::{assumed_stateless, is_default_limit, measured, other_answer, setting};
@@ -17,16 +16,6 @@ use itertools::Itertools;
 use study::advice::Advice;
 use study::objectives::{ObjectiveVerdict, Verdict};
 use study::size::{Cores, Dependence, Remedy, Size, SizeOutcome, SizedValue, Trial};
-
-/// [`size_document`] for the terminal.
-pub fn size_page(record: &Size, style: &Style) -> String {
-    size_document(record).page(style)
-}
-
-/// [`size_document`] as a report.
-pub fn size_html(record: &Size, about: &About) -> String {
-    size_document(record).html(about)
-}
 
 /// The answer, why fewer fail, and how to apply it.
 pub fn size_document(record: &Size) -> Document {

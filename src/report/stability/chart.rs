@@ -96,7 +96,7 @@ fn line(record: &Stability, boundary: Boundary) -> Option<f64> {
 ///
 /// # Errors
 /// When it cannot be drawn, which is a defect of this crate.
-pub fn draw(record: &Stability) -> Result<Chart, Error> {
+pub(crate) fn draw(record: &Stability) -> Result<Chart, Error> {
     slide::draw(&picture(record), &alarm(record))
 }
 

@@ -3,8 +3,8 @@
 pub(crate) mod chart;
 mod page;
 
+pub use page::stability_document;
 pub(crate) use page::{named, outcome, own_state};
-pub use page::{stability_document, stability_html, stability_page};
 
 use crate::media::data::{Cells, DataTable};
 use crate::media::{Error, File};

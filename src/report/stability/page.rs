@@ -4,8 +4,7 @@ use super::cells;
 use super::chart;
 use crate::media::chart::plot::ValueFormat;
 use crate::media::document::{Cell, Document, Media, Role, Table};
-use crate::media::html::About;
-use crate::style::{Style, Tone};
+use crate::style::Tone;
 use crate::units::{
     NOTHING, load, load_between, load_so_far, milliseconds, percent, plural, seconds,
 };
@@ -13,16 +12,6 @@ use study::stability::{self, Boundary, Outcome, SettingRecord, Stability, State,
 
 /// A smaller share of degraded answers is only in the files.
 const MIN_DEGRADED: f64 = 0.01;
-
-/// [`stability_document`] for the terminal.
-pub fn stability_page(record: &Stability, style: &Style) -> String {
-    stability_document(record).page(style)
-}
-
-/// [`stability_document`] as a report.
-pub fn stability_html(record: &Stability, about: &About) -> String {
-    stability_document(record).html(about)
-}
 
 /// The stable loads, then the outcome of every trigger, then how it was measured.
 pub fn stability_document(record: &Stability) -> Document {

@@ -1,4 +1,4 @@
-use super::{stability_files, stability_page};
+use super::{stability_document, stability_files};
 use crate::media::chart::slide::tests::labels;
 use crate::style::Style;
 use study::record::Estimate;
@@ -88,7 +88,7 @@ fn record(triggers: usize) -> Stability {
 
 #[test]
 fn the_page_says_what_is_stable() {
-    let page = stability_page(&record(2), &Style::default());
+    let page = stability_document(&record(2)).page(&Style::default());
     for says in [
         "trigger: db pause at 60 s",
         "attempts 2",
@@ -116,7 +116,9 @@ fn degraded_answers_are_no_full_recovery() {
     for cell in &mut record.settings[0].triggers[0].cells {
         cell.degraded = Some(0.999);
     }
-    let page = stability_page(&record, &Style::default()).replace("\n    ", " ");
+    let page = stability_document(&record)
+        .page(&Style::default())
+        .replace("\n    ", " ");
     let says = "every tested trigger, but up to 99.9 % of the responses are degraded then";
     assert!(page.contains(says), "{page}");
     let says = "99.9 % of the responses are degraded at the end";
@@ -139,7 +141,7 @@ fn a_boundary_that_was_not_searched_is_not_known() {
         low: Some(400.0),
         ..none
     };
-    let page = stability_page(&record, &Style::default());
+    let page = stability_document(&record).page(&Style::default());
     for says in [
         "hidden capacity not known yet\n",
         "capacity without a trigger not known yet: at least 400/s\n",
@@ -158,13 +160,13 @@ fn pages_keep_to_their_width_and_letters() {
             unicode: false,
             ..Style::default()
         };
-        let page = stability_page(&record(triggers), &style);
+        let page = stability_document(&record(triggers)).page(&style);
         assert!(page.is_ascii(), "{page}");
         for line in page.lines() {
             assert!(line.width() <= width, "{width}: {line}");
         }
     }
-    let page = stability_page(&record(9), &Style::default());
+    let page = stability_document(&record(9)).page(&Style::default());
     assert!(page.contains("more triggers in stability.csv"), "{page}");
 }
 

@@ -19,7 +19,7 @@ pub(crate) use choice::by_interest;
 pub(crate) use choice::objectives;
 pub(crate) use names::{Names, ending};
 pub use page::{sweep_document, sweep_page};
-pub(crate) use report::sweep_report;
+pub use report::sweep_html;
 use study::SweepRanking as Ranking;
 pub use tables::sweep_files;
 

@@ -5,6 +5,7 @@ use super::chart;
 use super::page::warnings;
 use super::{Names, Ranking, advice, by_interest};
 use crate::media::document::{Cell, Document, Table};
+use crate::media::html::About;
 use crate::style::verdict_mark;
 use crate::units::{count, plural};
 use itertools::Itertools;
@@ -14,7 +15,7 @@ use study::sweep::{Outline, SweepRecord};
 const MAX_CHARTS: usize = 12;
 
 /// The whole report of a sweep.
-pub(crate) fn sweep_report(outline: &Outline, record: &SweepRecord) -> Document {
+pub fn sweep_html(outline: &Outline, record: &SweepRecord, about: &About) -> String {
     let chosen = chosen(record);
     let (names, ranking) = (Names::of(outline), Ranking::of(outline, record));
     Document::write(|doc| {
@@ -47,7 +48,7 @@ pub(crate) fn sweep_report(outline: &Outline, record: &SweepRecord) -> Document 
                 "… and {more} more metrics of each cell in sweep.csv."
             ));
         }
-    })
+    }).html(about)
 }
 
 /// The figures that are tabulated: all if they are few, otherwise those that most people ask for.

@@ -97,6 +97,6 @@ fn front(record: &Tune) -> Option<Picture> {
 ///
 /// # Errors
 /// When one cannot be drawn, which is a defect of this crate.
-pub fn draw(record: &Tune) -> Result<Vec<Chart>, Error> {
+pub(crate) fn draw(record: &Tune) -> Result<Vec<Chart>, Error> {
     slide::draw_all(&pictures(record), "")
 }

@@ -6,27 +6,16 @@ pub(crate) mod words;
 use crate::media::chart::Chart;
 use crate::media::data::{Cells, DataTable};
 use crate::media::document::{Cell, Document, Media, Table};
-use crate::media::html::About;
 use crate::media::{Error, File};
 use crate::sections::advice::to_try;
 use crate::sections::criteria;
-use crate::style::{Style, verdict_mark};
+use crate::style::verdict_mark;
 use itertools::Itertools;
 use study::tune::{Tested, Tune};
 use words::{advice, best_heading, details, facts, headline, names, title, value, warnings};
 
 /// With more tuned values, a summary has only those that change.
 const MAX_PATHS: usize = 4;
-
-/// [`tune_document`] for the terminal.
-pub fn tune_page(record: &Tune, style: &Style) -> String {
-    tune_document(record).page(style)
-}
-
-/// [`tune_document`] as a report.
-pub fn tune_html(record: &Tune, about: &About) -> String {
-    tune_document(record).html(about)
-}
 
 /// The answer, its difference to today's setting, the front, and how to apply it.
 pub fn tune_document(record: &Tune) -> Document {

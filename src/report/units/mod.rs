@@ -214,7 +214,7 @@ pub(crate) fn percent(ratio: f64) -> String {
 }
 
 /// Per second: `205/s`, `0.52/s`, `12,300/s`.
-pub(crate) fn rate(per_second: f64) -> String {
+pub fn rate(per_second: f64) -> String {
     if !per_second.is_finite() {
         return NOTHING.into();
     }

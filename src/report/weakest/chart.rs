@@ -108,6 +108,6 @@ fn rest(record: &Weakest, rows: &[Group<'_>]) -> Vec<(&'static str, f64)> {
 ///
 /// # Errors
 /// When it cannot be drawn, which is a defect of this crate.
-pub fn draw(record: &Weakest) -> Result<Chart, Error> {
+pub(crate) fn draw(record: &Weakest) -> Result<Chart, Error> {
     slide::draw(&picture(record), "")
 }

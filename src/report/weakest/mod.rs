@@ -9,9 +9,7 @@ pub(crate) use words::*;
 use crate::media::chart::Chart;
 use crate::media::data::{Cells, DataTable};
 use crate::media::document::{Cell, Document, Media, Table};
-use crate::media::html::About;
 use crate::media::{Error, File};
-use crate::style::Style;
 use crate::units::percent;
 use crate::units::{listed, plural, rate};
 use itertools::Itertools;
@@ -28,16 +26,6 @@ const MAX_LINES: usize = 30;
 const FIRST_ROWS: usize = 4;
 const FIRST_WARNINGS: usize = 2;
 const SLO_HEADING: &str = "Faults that break an SLO";
-
-/// [`weakest_document`] for the terminal.
-pub fn weakest_page(record: &Weakest, style: &Style) -> String {
-    weakest_document(record).page(style)
-}
-
-/// A report with all details.
-pub fn weakest_html(record: &Weakest, about: &About) -> String {
-    verbose_weakest_document(record).html(about)
-}
 
 /// The tipping points, and the downtime, on one screen.
 pub fn weakest_document(record: &Weakest) -> Document {

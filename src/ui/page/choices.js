@@ -23,7 +23,7 @@ const textBeforeEdits = () => model.steps[model.steps.findLastIndex(({ gesture }
 /** The request for the table, and the model that it is about; nothing if there is nothing to compare. */
 export function tableQuestion() {
   const names = (/** @type {boolean} */ wanted) => ofModel.filter(each => isTicked(each) && isSetting(each) === wanted).map(({ name }) => name);
-  const request = (/** @type {object} */ more, /** @type {string[]} */ setting) => ({ compare: { ...more, as_assumed: true }, setting, scenario: names(false) });
+  const request = (/** @type {object} */ more, /** @type {string[]} */ setting) => ({ ...more, as_assumed: true, setting, scenario: names(false) });
   if (model.steps.length && one("#with-opened").querySelector(":checked")) {
     const { about, second } = beforeAndNow(model, { text: model.steps[0].text, scenario: undefined });
     return { about, request: request({ others: [second] }, []) };

@@ -47,7 +47,6 @@ interface Results {
   view: View;
   run: object;
   compare: Advised;
-  rank: Advised;
   import: {
     model: string;
     notes: { about: string; text: string }[];

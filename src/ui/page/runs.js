@@ -94,7 +94,7 @@ async function showDifference(setting, replications, signal) {
   const { name, files, text, before } = setting;
   if (!before) return;
   const { about, second } = beforeAndNow({ name, files, text }, before);
-  const request = { settings: [{ name: "now", file: second, set: await scenarioSets(setting) }], replications, as_assumed: true, correction: "bonferroni" };
+  const request = { settings: [{ name: "now", file: second, set: await scenarioSets(setting) }], replications, as_assumed: true, correction: "bonferroni", pairs_only: true };
   const reply = await askAbout("compare", request, about, { ...reporting(replications, signal), render: ["report"] });
   signal.throwIfAborted();
   compared.send(reply.error ? reply : { report: reply.report ?? "", replications });

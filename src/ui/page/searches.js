@@ -70,7 +70,7 @@ async function search(name) {
     state.textContent = `Searching for ${Math.round((performance.now() - began) / 1000)} s`;
   };
   const render = name === "compare" ? ["report", "markdown"] : ["report"];
-  const reply = await askAbout(name === "compare" ? "rank" : name, question.request, question.about, { signal: stop.signal, onProgress, render });
+  const reply = await askAbout(name, question.request, question.about, { signal: stop.signal, onProgress, render });
   stop.signal.throwIfAborted();
   if (reply.error) return output.replaceChildren(...reply.error.diagnostics.map(reason => make("p", { className: "note" }, explained(reason))));
   askedSearches.set(name, { key, stop, result: reply.result });

@@ -18,12 +18,15 @@ use study::advice::{Advice, Export, FileChange};
 
 request! {
     /// Writes the values in which an imported model differs from its files as a diff of those. Changes no file.
-    ExportRequest {
+    ExportRequest with flags {
         /// The folder of the import, outside of which nothing is read; by default the current one, or the model's.
+        #[arg(value_name = "DIR")]
         folder: Option<PathBuf>,
         /// A file with what the import read from standard input, such as the output of `helm template`.
+        #[arg(value_name = "FILE")]
         rendered: Option<PathBuf>,
-        /// Writes a load test for k6 instead, whose thresholds are the predicted metrics.
+        /// Print a load test for k6 instead, whose thresholds are the predicted metrics.
+        #[arg(conflicts_with_all = ["folder", "rendered"])]
         k6: bool,
     }
 }
@@ -41,10 +44,10 @@ pub struct ExportResult {
 
 impl Render for ExportResult {
     fn page(&self, style: &Style) -> String {
-        (self.k6.clone()).unwrap_or_else(|| report::export_page(&self.files, style))
+        (self.k6.clone()).unwrap_or_else(|| report::export_document(&self.files).page(style))
     }
 
-    fn markdown(&self) -> Option<String> {
+    fn markdown(&self) -> String {
         let Export {
             diff, kustomize, ..
         } = &self.files;
@@ -63,10 +66,7 @@ impl Render for ExportResult {
                 report::export_document(&self.files).markdown()
             ),
         };
-        Some(
-            Vec::from_iter(std::iter::once(list).chain(texts.into_iter().filter_map(block)))
-                .join("\n"),
-        )
+        Vec::from_iter(std::iter::once(list).chain(texts.into_iter().filter_map(block))).join("\n")
     }
 }
 

@@ -73,15 +73,15 @@ impl FitResult {
 impl Render for FitResult {
     fn page(&self, style: &Style) -> String {
         let notes = String::from_iter(self.notes.iter().map(|note| format!("\n{note}\n")));
-        report::fit::page(&self.fit, style)
+        report::fit::document(&self.fit).page(style)
             + &notes
             + &self.ending(|command| format!("\nnext: {command}\n"))
     }
 
-    fn markdown(&self) -> Option<String> {
+    fn markdown(&self) -> String {
         let next = self.ending(|command| format!("\n{}\n", code_block("sh", command)));
         let notes = report::markdown_notes(&self.notes);
-        Some(report::fit::document(&self.fit).markdown() + &notes + &next)
+        report::fit::document(&self.fit).markdown() + &notes + &next
     }
 }
 

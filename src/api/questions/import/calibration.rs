@@ -239,9 +239,9 @@ impl Calibration {
         };
         let agrees = self.doubt().is_none();
         if agrees && has_gaps {
-            return report::unjudged_summary(&title, &self.values, &lines, style);
+            return report::fit::summary(&title, None, &self.values, &lines, style);
         }
-        report::fit::summary(&title, agrees, &self.values, &lines, style)
+        report::fit::summary(&title, Some(agrees), &self.values, &lines, style)
     }
 }
 

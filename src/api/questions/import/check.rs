@@ -308,7 +308,7 @@ impl SelfCheck {
     /// How well the model fits, and what that says about its capacity.
     pub(super) fn page(&self, style: &Style) -> String {
         let capacity = match self.contradiction() {
-            Some(title) => report::fit::summary(&title, false, &[], &[], style),
+            Some(title) => report::fit::summary(&title, Some(false), &[], &[], style),
             None => occupancy::capacity_line(self.capacity.as_ref(), style),
         };
         self.page_of_runs(style) + &occupancy::page(&self.occupancy, style) + &capacity
@@ -340,13 +340,13 @@ impl SelfCheck {
             let why = self.why_unmeasured.unwrap_or("there are no traces");
             let verb = if count == 1 { "value is" } else { "values are" };
             let title = format!("latency is not checked: {why}, and {count} {verb} assumed");
-            return report::unjudged_summary(&title, &[], &[], style);
+            return report::fit::summary(&title, None, &[], &[], style);
         }
         let mut lines = match (&self.agreement, &self.failure) {
             _ if let Some(calibration) = &self.calibration => calibration.page(has_gaps, style),
             (Some(it), _) if has_gaps && !it.figures.is_empty() && it.disagreeing() == 0 => {
                 let title = format!("latency against the traces: all {} metrics agree", it.figures.len());
-                report::unjudged_summary(&title, &[], &[], style)
+                report::fit::summary(&title, None, &[], &[], style)
             }
             (Some(it), _) => report::validation::summary(&it.figures, it.undecided.len(), style),
             (None, Some(why)) => format!("not checked: {why}\n"),

@@ -19,8 +19,7 @@ use crate::request::request;
 use crate::values::values;
 use crate::{Answer, Destination, Error, ErrorKind, Job, Project, Question};
 use crate::{Rate, Render, Set, Style, Written, limits};
-use import::{Findings, Hints};
-use import::{Imported, Importer, Options, Source, Unreadable};
+use import::{Findings, Imported, Options, Outcome, Source, Unreadable};
 use schemars::JsonSchema;
 use serde::Serialize;
 use std::io::{self, BufRead, Read};
@@ -34,27 +33,37 @@ const MAX_LINES: usize = 19;
 
 request! {
     /// Builds a model from files of the project, checks it against their traces, and calibrates it by their load tests.
-    ImportRequest {
+    ImportRequest with flags {
+        /// Total request rate of all workloads, such as `200/s`; sampled traces do not show it.
+        #[arg(value_name = "RATE")]
+        rate: Option<Written<Rate>>,
+        /// Concurrent requests per instance, for services whose files do not say.
+        #[range(limits::WORKERS)]
+        workers: Option<u32>,
+        /// Read only this namespace of Kubernetes; may be repeated; by default all.
+        #[arg(long = "namespace", value_name = "NAME", value_delimiter = ',')]
+        namespaces: Vec<String>,
+        /// The histogram that times the requests, and what its labels mean, such as `shop_latency,route=action,unit=ms`; by
+        /// default it is found by type, unit and labels.
+        #[arg(long = "metric", value_name = "NAME")]
+        metrics: Vec<String>,
+        /// The service that a name in code stands for, such as `paymentCB=payment` for an instance of Resilience4j.
+        /// `order/paymentCB=payment` applies to one caller, and `paymentCB=all` to all calls.
+        #[arg(long = "alias", value_name = "NAME=SERVICE")]
+        aliases: Vec<String>,
+        /// A value of the model that you know, such as `zones.vm.cores=1`; it applies before anything is derived.
+        #[arg(value_name = "PATH=VALUE")]
+        set: Vec<Written<Set>>,
+        /// Stop checking the model after this time, such as `30s`; the range of its capacity is found in any case.
+        #[arg(value_name = "TIME")]
+        time: Option<Written<TimeLimit>>,
+        /// List all questions, and all that was left out or guessed.
+        verbose: bool,
+    } and without flags {
         /// Files that describe one system, or folders on disk; by default all files that were given to the project.
         files: Vec<PathBuf>,
         /// The file for which the model is meant, and after which it is named; by default the first of `files`.
         name: Option<PathBuf>,
-        /// The total request rate of all workloads, such as `200/s`; sampled traces do not show it.
-        rate: Option<Written<Rate>>,
-        /// Concurrent requests per instance, for services whose files do not say.
-        workers: Option<u32>,
-        /// The namespaces of Kubernetes that are read; by default all.
-        namespaces: Vec<String>,
-        /// Histograms that time the requests, with what their labels mean, such as `shop_latency,route=action,unit=ms`; by default they are found.
-        metrics: Vec<String>,
-        /// The services that names in code stand for, such as `paymentCB=payment`, or `order/paymentCB=payment` for one caller.
-        aliases: Vec<String>,
-        /// Values of the model that are known, such as `zones.vm.cores=1`. They apply before anything is derived from the files.
-        set: Vec<Written<Set>>,
-        /// Stop checking the model after this time, such as `30s`. The range of its capacity is found in any case.
-        time: Option<Written<TimeLimit>>,
-        /// Its page has all details, and not only one screen.
-        verbose: bool,
     }
 }
 
@@ -100,18 +109,16 @@ pub struct Note {
 impl ImportResult {
     /// A wide range of the capacity, what was read, and how well the model fits it.
     fn summary(&self, style: &Style) -> String {
-        let range = report::wide_capacity(
-            self.assumptions.as_ref(),
-            self.next_recording.as_slice(),
-            style,
-        );
-        let read = report::unjudged_summary(&self.read, &[], self.stopped.as_slice(), style);
+        let range = report::assumptions::wide_capacity(self.assumptions.as_ref()).map(|range| {
+            report::fit::summary(&range, None, &[], self.next_recording.as_slice(), style)
+        });
+        let read = report::fit::summary(&self.read, None, &[], self.stopped.as_slice(), style);
         range.unwrap_or_default() + &read + &self.check.page(style)
     }
 }
 
 impl Render for ImportResult {
-    fn markdown(&self) -> Option<String> {
+    fn markdown(&self) -> String {
         let unwrapped = Style {
             width: usize::MAX,
             ..Style::default()
@@ -135,7 +142,7 @@ impl Render for ImportResult {
         let sections = sections.iter().filter(|(_, lines)| !lines.is_empty());
         let sections =
             sections.map(|(title, lines)| format!("## {title}\n{}", report::markdown_notes(lines)));
-        Some(Vec::from_iter(sections).join("\n"))
+        Vec::from_iter(sections).join("\n")
     }
 
     fn page(&self, style: &Style) -> String {
@@ -204,17 +211,17 @@ impl Question for ImportRequest {
     /// The text of the model is in the job's `destination`: it can be saved before it is checked. The check adds
     /// lines at its end, and changes assumed values if the model agrees better with its traces or load tests with others.
     fn prepare(self, project: &Project) -> Result<Job<ImportResult>, Error> {
-        limits::check("workers", self.workers, limits::WORKERS)?;
-        let options = Options {
-            name: name(self.name.as_ref().or(self.files.first())),
-            rate: self.rate.as_ref().map(|rate| rate.0),
-            workers: self.workers,
-        };
+        self.check_ranges()?;
         let named = self.metrics.iter().map(|text| {
             text.parse()
                 .map_err(|why| Error::input(format!("`metrics`: {why}")))
         });
-        let hints = Hints {
+        let options = Options {
+            name: name(self.name.as_ref().or(self.files.first())),
+            rate: self.rate.as_ref().map(|rate| rate.0),
+            workers: self.workers,
+            namespaces: self.namespaces.clone(),
+            open: None,
             sets: values(&self.set),
             metrics: named.collect::<Result<_, _>>()?,
             aliases: self
@@ -223,7 +230,7 @@ impl Question for ImportRequest {
                 .map(|text| alias(text))
                 .collect::<Result<_, _>>()?,
         };
-        let (imported, findings) = read(project, &self.files, &options, &self.namespaces, &hints)?;
+        let (imported, findings) = read(project, &self.files, &options)?;
         let Findings {
             steps,
             account,
@@ -249,7 +256,7 @@ impl Question for ImportRequest {
             .name
             .as_ref()
             .map_or("MODEL.yaml".into(), |file| file.display().to_string());
-        let is_work_stated = hints
+        let is_work_stated = options
             .sets
             .iter()
             .any(|set| set.path.split('.').take(2).eq(["run", "work"]));
@@ -260,8 +267,8 @@ impl Question for ImportRequest {
         let loaded = template.loaded(&[]).map_err(invalid)?;
         let destination = Destination {
             name: options.name,
-            from: Vec::new(),
             model: Some(model.clone()),
+            ..Destination::default()
         };
         let note = |import::Note { about, text }| Note { about, text };
         let mut notes: Vec<Note> = notes.into_iter().map(note).collect();
@@ -366,9 +373,7 @@ impl Question for ImportRequest {
 pub(crate) fn read(
     project: &Project,
     named: &[PathBuf],
-    options: &Options,
-    namespaces: &[String],
-    hints: &Hints,
+    options: &Options<'_>,
 ) -> Result<(Result<Imported, Error>, Findings), Error> {
     let files = files(project, named)?;
     let reader = |file: &Path| {
@@ -388,14 +393,16 @@ pub(crate) fn read(
             found: *found,
         });
     let open = |path: &str| open(project, Path::new(path));
-    let importer = Importer::new(options).open_with(&open);
-    let importer = namespaces.iter().fold(importer, Importer::namespace);
+    let options = Options {
+        open: Some(&open),
+        ..options.clone()
+    };
     let broken = |it: Unreadable| {
         Error::input(it.message)
             .in_file(Path::new(&it.name))
             .at_line(it.line)
     };
-    let (imported, findings) = import::import_with_hints(&importer, hints, sources.collect());
+    let Outcome { imported, findings } = import::import(sources.collect(), &options);
     Ok((imported.map_err(broken), findings))
 }
 

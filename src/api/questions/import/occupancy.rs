@@ -3,7 +3,7 @@
 use crate::Style;
 use import::{RecordedUse, UsedResource};
 use model::Model;
-use report::{rate, unjudged_summary};
+use report::rate;
 use schemars::JsonSchema;
 use serde::Serialize;
 use study::FirstLimit;
@@ -140,7 +140,7 @@ pub(super) fn page(all: &[Occupancy], style: &Style) -> String {
         );
         page += &report::fit::summary(
             &title,
-            off.is_empty(),
+            Some(off.is_empty()),
             &[],
             &off[..off.len().min(SHOWN)],
             style,
@@ -169,5 +169,5 @@ pub(super) fn capacity_line(capacity: Option<&CapacityEstimate>, style: &Style) 
             }
         }
     };
-    unjudged_summary(&title, &[], &[], style)
+    report::fit::summary(&title, None, &[], &[], style)
 }

@@ -70,7 +70,7 @@ fn an_outline_has_the_values_that_can_be_changed() {
 
 #[test]
 fn a_model_that_is_too_large_for_a_page_is_refused() {
-    let large = ask(json!({"synthetic": {"services": 200}}));
+    let large = ask(json!({"new": {"like": "alibaba", "services": 200}}));
     let long = MODEL.replace("20s", "3650d");
     for (text, why) in [
         (large["model"].as_str().unwrap(), "parts"),

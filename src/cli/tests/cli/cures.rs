@@ -192,7 +192,7 @@ fn causes_agree_with_the_figures() {
     ] {
         let (page, _) = stormglass(
             folder(&[("m.yaml", model)]).path(),
-            "explain m.yaml --no-cures",
+            "explain m.yaml --no-fixes",
             0,
         );
         let words = Vec::from_iter(page.split_whitespace()).join(" ");

@@ -132,7 +132,7 @@ fn import_doubts_a_guessed_rate_and_a_model_that_disagrees_with_its_traces() {
         assert_eq!(model.contains("doubts"), expected != [false; 2], "{model}");
         let (shown, _) = stormglass(dir.path(), &format!("import t.json {options}"), 0);
         assert_eq!(shown.replace("name: t\n", &format!("name: {at}\n")), model);
-        assert!(printed(&dir, &format!("{import} --notes")).starts_with("kept"));
+        assert!(printed(&dir, &format!("{import} --verbose")).starts_with("kept"));
         let run = printed(&dir, &format!("run {at}.yaml --as-assumed --format json"));
         assert_eq!(
             [rate, traces].map(|it| run.contains(it)),

@@ -188,7 +188,7 @@ fn report_shows_the_newest_result() {
     let page = || fs::read_to_string(dir.path().join("out/report.html")).unwrap();
     assert!(page().contains("Capacity"));
     // The run is still there.
-    stormglass(dir.path(), "explain out --no-cures", 0);
+    stormglass(dir.path(), "explain out --no-fixes", 0);
     let (_, note) = stormglass(dir.path(), "sweep tills.yaml --out out", 0);
     assert!(note.contains("`stormglass run`"), "{note}");
     assert!(

@@ -126,7 +126,7 @@ fn every_saga_whose_undo_fails_is_stuck() {
     );
     let dir = folder(&[("m.yaml", model!("undo"))]);
     stormglass(dir.path(), "run m.yaml --out out", 0);
-    let (page, _) = stormglass(dir.path(), "explain out --no-cures", 0);
+    let (page, _) = stormglass(dir.path(), "explain out --no-fixes", 0);
     assert!(page.contains("`money.return` failed"), "{page}");
     // An undo that fails now and then ends.
     let sometimes = "--set  services.money.endpoints.return.1.fail=30%  --replications  8";

@@ -81,12 +81,12 @@ fn the_same_command_with_notes_lists_them_and_replaces_nothing() {
     let (_, notes) = stormglass(dir.path(), command, 0);
     assert_eq!(notes, "");
     stormglass(dir.path(), command, 2);
-    let (out, again) = stormglass(dir.path(), &format!("{command} --notes"), 0);
+    let (out, again) = stormglass(dir.path(), &format!("{command} --verbose"), 0);
     assert!(out.starts_with("kept shop.yaml\n"), "{out}");
     assert!(again.contains("`colour`"), "{again}");
     let file = dir.path().join("shop.yaml");
     fs::write(&file, "# edited").unwrap();
-    let (_, error) = stormglass(dir.path(), &format!("{command} --notes"), 2);
+    let (_, error) = stormglass(dir.path(), &format!("{command} --verbose"), 2);
     assert!(error.contains("already exists"), "{error}");
     assert_eq!(fs::read_to_string(file).unwrap(), "# edited");
 }

@@ -66,7 +66,7 @@ fn a_kill_at_any_moment_leaves_one_run() {
             files.all(|(name, bytes)| run.get(name) == Some(bytes))
         };
         assert!(RESULTS.iter().any(is_of), "{:?}", seen.keys());
-        stormglass(dir.path(), "explain out --no-cures", 0);
+        stormglass(dir.path(), "explain out --no-fixes", 0);
         let whole = comparable(&out);
         assert!(RESULTS.contains(&whole), "{:?}", whole.keys());
         assert!(!out.join(".stormglass").exists());
@@ -104,7 +104,7 @@ fn a_full_disk_leaves_the_first_run() {
         assert_eq!(output.status.code(), Some(1));
         let error = text(output.stderr);
         assert!(error.contains("--out"), "{error}");
-        stormglass(dir.path(), "explain out --no-cures", 0);
+        stormglass(dir.path(), "explain out --no-fixes", 0);
         assert!(comparable(&dir.path().join("out")) == RESULTS[0]);
         assert!(!dir.path().join("out/.stormglass").exists());
     }

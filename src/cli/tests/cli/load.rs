@@ -63,7 +63,7 @@ fn trace_and_explain_see_the_overload() {
         );
         assert_near(&traces["workloads"]["seekers"]["succeeded"], 100.0 * 20.0);
         json_of(&dir, &format!("run mix.yaml --load {load} --out out"), 0);
-        let why = json_of(&dir, "explain out --no-cures", 0);
+        let why = json_of(&dir, "explain out --no-fixes", 0);
         assert_near(&why["bursts"][0]["failed"], 100.0 * 20.0);
     }
 }

@@ -23,7 +23,7 @@ const QUESTIONS: [&str; 17] = [
     "export m.yaml --k6",
     "check m.yaml",
     "run m.yaml",
-    "explain m.yaml --no-cures",
+    "explain m.yaml --no-fixes",
     "trace m.yaml",
     "compare m.yaml --with services.db.workers=3 --replications 2",
     "compare m.yaml --with services.db.workers=3 --under-faults --max-replications 2",

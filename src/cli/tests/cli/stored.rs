@@ -3,7 +3,7 @@
 
 use crate::shop::shop;
 use crate::support::{command, files_below, finish, json_of, read, stormglass, table};
-use api::{Capacities, RankedComparison};
+use api::{CapacityResult, RankedComparison};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
@@ -128,7 +128,7 @@ fn no_stored_value_is_lost_in_reading() {
         let now = match kind {
             ResultKind::Run => written_again::<study::record::RunRecord>(folder, kind),
             ResultKind::Comparison => written_again::<RankedComparison>(folder, kind),
-            ResultKind::Capacity => written_again::<Capacities>(folder, kind),
+            ResultKind::Capacity => written_again::<CapacityResult>(folder, kind),
             ResultKind::Stability => written_again::<stability::Stability>(folder, kind),
             ResultKind::Change => written_again::<change::Change>(folder, kind),
             ResultKind::Review => written_again::<review::Review>(folder, kind),

@@ -203,9 +203,10 @@ fn check(model: &Model, runs: u32) -> Vec<Incident> {
         ..Options::default()
     };
     let record = study::run(model, &options, &Progress::new()).unwrap();
-    let series =
-        Series::of(&String::from_utf8(report::csv_files::timeseries(&record).unwrap()).unwrap());
-    let incidents = incidents(&report::text::document(&record).markdown());
+    let tables = report::run_tables(&record).unwrap();
+    let series = tables.iter().find(|file| file.name == "timeseries.csv");
+    let series = Series::of(str::from_utf8(&series.unwrap().bytes).unwrap());
+    let incidents = incidents(&report::run_document(&record).markdown());
     for incident in incidents
         .iter()
         .filter(|incident| !["In all", "Besides"].contains(&&*incident.heading))

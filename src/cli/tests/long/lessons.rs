@@ -72,7 +72,7 @@ fn check(name: &str, lessons: &[Lesson]) {
     let file = models().join(name).with_extension("yaml");
     let model = model::load(&file, &[]).ok().unwrap().model;
     let record = study::run(&model, &Options::default(), &Progress::new()).unwrap();
-    let page = report::text::page(&record, &report::Style::default());
+    let page = report::run_page(&record, None, &report::Style::default());
     // One more line names the folder.
     assert!(
         page.lines().count() < 40 && !page.starts_with('?'),

@@ -1,7 +1,7 @@
 //! The files in `data` are of k6 1.2.3 and Locust 2.48, without most lines of other metrics. Their server had two
 //! workers, and took 40 ms for `/product/ID` and 80 ms for `/checkout`.
 
-use crate::{Importer, LoadStep, LoadSteps, Options, Pace, Source};
+use crate::{LoadStep, LoadSteps, Options, Outcome, Pace, Source};
 
 /// 5, 15 and 30 requests a second at equal intervals, for 12 s each. Products were asked for with `?token=s3cret`.
 const K6_OPEN: [&[u8]; 2] = [
@@ -30,9 +30,9 @@ fn read(files: &[&[u8]]) -> (LoadSteps, String) {
         content,
         found: false,
     });
-    let (imported, steps) = Importer::new(&Options::default()).import_with_steps(sources.collect());
+    let Outcome { imported, findings } = crate::import(sources.collect(), &Options::default());
     (
-        steps,
+        findings.steps,
         imported
             .expect_err("a load test has no services")
             .to_string(),
@@ -312,7 +312,7 @@ fn a_value_without_an_end_is_refused_at_its_limit() {
             }],
             &Options::default(),
         );
-        assert!(refused.unwrap_err().message.contains(expected));
+        assert!(refused.imported.unwrap_err().message.contains(expected));
     }
 }
 

@@ -27,9 +27,9 @@ impl Folder {
         let options = Options {
             name: "test".into(),
             rate: Some(1.0),
-            workers: None,
+            ..Options::default()
         };
-        let text = import(sources.collect(), &options)?.model;
+        let text = import(sources.collect(), &options).imported?.model;
         Ok(Self(model::read(&text, "imported.yaml", &(), &[]).unwrap()))
     }
 

@@ -14,7 +14,7 @@ mod routes;
 
 use crate::common::{has, lacks};
 use model::{Distribution, Model, Step};
-use stormglass_import::{Importer, MetricsAccount, Options, Source};
+use stormglass_import::{MetricsAccount, Options, Outcome, Source};
 
 #[track_caller]
 fn is_near(found: f64, right: f64, text: &str) {
@@ -82,16 +82,10 @@ fn with_account(files: &[(&str, &[u8])], named: &[&str]) -> (String, MetricsAcco
     let named = Vec::from_iter(named.iter().map(|text| text.parse().unwrap()));
     let options = Options {
         name: "test".into(),
+        metrics: named,
         ..Options::default()
     };
-    let (imported, findings) = stormglass_import::import_with_hints(
-        &Importer::new(&options),
-        &stormglass_import::Hints {
-            metrics: named,
-            ..Default::default()
-        },
-        sources.collect(),
-    );
+    let Outcome { imported, findings } = stormglass_import::import(sources.collect(), &options);
     (
         imported.unwrap_or_else(|error| panic!("{error}")).model,
         findings.account,

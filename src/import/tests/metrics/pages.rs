@@ -182,7 +182,7 @@ envoy_cluster_upstream_rq_time_count{envoy_cluster_name="api"} 1000
         rate: Some(40.0),
         ..Options::default()
     };
-    let model = import(vec![source], &options).unwrap().model;
+    let model = import(vec![source], &options).imported.unwrap().model;
     is_near(means(&model, "api").compute_ms, 100.0, &model);
     has(&model, &["rate: 40/s", "fail: 5%", "call: api."]);
 }

@@ -9,7 +9,7 @@ mod unread;
 
 use crate::common::{has, lacks};
 use std::io::{BufRead, Cursor, ErrorKind};
-use stormglass_import::{Importer, Options, Source, Unreadable};
+use stormglass_import::{Options, Source, Unreadable, import};
 
 /// The lines of one service in a model.
 #[track_caller]
@@ -88,15 +88,15 @@ impl Disk<'_> {
             });
         let options = Options {
             name: "test".into(),
+            namespaces: self
+                .namespaces
+                .iter()
+                .map(|name| (*name).to_owned())
+                .collect(),
+            open: Some(&open),
             ..Options::default()
         };
-        let importer = Importer::new(&options).open_with(&open);
-        let importer = self
-            .namespaces
-            .iter()
-            .copied()
-            .fold(importer, Importer::namespace);
-        let imported = importer.import(sources.collect())?;
+        let imported = import(sources.collect(), &options).imported?;
         if let Err(report) = model::read(&imported.model, "imported.yaml", &(), &[]) {
             panic!("{}\n{}", report.render(100, false), imported.model);
         }

@@ -4,7 +4,7 @@
 mod configuration;
 mod recordings;
 
-use stormglass_import::{Imported, Importer, Options, Source};
+use stormglass_import::{Imported, Options, Outcome, Source, import};
 
 /// Any piece of a secret of this length is a leak.
 const PIECE: usize = 5;
@@ -23,7 +23,8 @@ fn said(files: &[(&str, &str)]) -> String {
         rate: Some(10.0),
         ..Options::default()
     };
-    match Importer::new(&options).import_with_steps(sources.collect()) {
+    let Outcome { imported, findings } = import(sources.collect(), &options);
+    match (imported, findings.steps) {
         (Ok(Imported { model, notes, .. }), steps) => format!("{model}{notes:#?}{steps:#?}"),
         (Err(error), steps) => format!("{error}\n{steps:#?}"),
     }

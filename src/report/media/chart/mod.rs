@@ -12,20 +12,20 @@ pub(crate) use picture::Picture;
 
 /// A drawn chart in its two forms.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Chart {
+pub(crate) struct Chart {
     /// `latency`, `availability`, `ccdf`, `differences`, `latency_load`, `heatmap`, …
-    pub name: &'static str,
+    pub(crate) name: &'static str,
     /// The metric, if there are charts of this name for several metrics.
-    pub of: Option<String>,
+    pub(crate) of: Option<String>,
     /// 1600 x 900; scales to the available space. Only the charts of a sweep need a font, as their text can be edited.
-    pub svg: String,
+    pub(crate) svg: String,
     /// 1600 x 900 pixels.
-    pub png: Vec<u8>,
+    pub(crate) png: Vec<u8>,
 }
 
 impl Chart {
     /// The name of its files without the ending: `latency`, `heatmap-shoppers.availability`.
-    pub fn stem(&self) -> String {
+    pub(crate) fn stem(&self) -> String {
         match &self.of {
             Some(metric) => stem(self.name, metric),
             None => self.name.to_owned(),
@@ -55,7 +55,7 @@ pub fn missing_character(files: &[File]) -> Option<char> {
     let mut texts = svgs
         .filter(|file| !file.bytes.is_ascii())
         .map(|file| String::from_utf8_lossy(&file.bytes));
-    texts.find_map(|text| paint::missing_character(&text))
+    texts.find_map(|text| paint::font::missing(&text))
 }
 
 /// The name of a chart and of its metric, in letters that a file name may have.

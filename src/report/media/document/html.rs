@@ -13,7 +13,8 @@ use maud::{Markup, html};
 const MANY_ROWS: usize = 12;
 
 impl Document {
-    pub(crate) fn html(&self, about: &About) -> String {
+    /// One HTML page that works offline.
+    pub fn html(&self, about: &About) -> String {
         let (mut title, mut facts, mut warnings) = ("", Vec::new(), Vec::new());
         let mut body = Vec::new();
         for block in self.shown(Media::HTML) {

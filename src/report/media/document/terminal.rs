@@ -11,7 +11,8 @@ const NAMES: usize = 12;
 const MIN_ROW_NAME: usize = 20;
 
 impl Document {
-    pub(crate) fn page(&self, style: &Style) -> String {
+    /// The text for a terminal.
+    pub fn page(&self, style: &Style) -> String {
         Page::write(style, |page| {
             for block in self.shown(Media::TERMINAL) {
                 match block {

@@ -27,6 +27,14 @@ pub struct About {
 }
 
 impl About {
+    /// Of a result that has no manifest.
+    pub fn titled(title: Option<&str>) -> Self {
+        Self {
+            title: title.map(str::to_owned),
+            manifest: None,
+        }
+    }
+
     pub(crate) fn title(&self, usual: &str) -> String {
         self.title.clone().unwrap_or_else(|| usual.to_owned())
     }

@@ -210,7 +210,7 @@ fn tiles<'a>(tiles: &[Tile]) -> (Vec<Shape<'a>>, f64) {
 ///
 /// # Errors
 /// When one cannot be drawn, which is a defect of this crate.
-pub fn draw(record: &Review) -> Result<Vec<Chart>, Error> {
+pub(crate) fn draw(record: &Review) -> Result<Vec<Chart>, Error> {
     let slides = crate::review::slides::all(record);
     let pages = slides.iter().map(|one| draw_slide(record, one));
     pages.flatten_ok().collect()

@@ -46,7 +46,7 @@ const OF_A_RUN: [fn(&RunRecord) -> Option<Picture>; 12] = [
 ///
 /// # Errors
 /// When one cannot be drawn, which is a defect of this crate.
-pub fn draw(record: &RunRecord) -> Result<Vec<Chart>, Error> {
+pub(crate) fn draw(record: &RunRecord) -> Result<Vec<Chart>, Error> {
     slide::draw_all(&pictures(record), &alarm(record))
 }
 

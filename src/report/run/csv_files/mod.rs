@@ -7,7 +7,7 @@
 
 mod timeseries;
 
-pub use timeseries::timeseries;
+pub(crate) use timeseries::timeseries;
 
 use crate::media::data::csv_writer::CsvWriter;
 use crate::media::{Error, File};
@@ -43,7 +43,7 @@ const BY_COMPONENT: [(&str, &str); 2] =
 ///
 /// # Errors
 /// When a table cannot be formed, which is a defect of this crate.
-pub fn figures(record: &RunRecord) -> Result<Vec<File>, Error> {
+pub(crate) fn figures(record: &RunRecord) -> Result<Vec<File>, Error> {
     let mut files = Vec::new();
     for (name, keys) in BY_FIGURE {
         let is_there = keys.iter().any(|key| !record.of(kind(key)).is_empty());

@@ -41,7 +41,7 @@ const LAST: [Column; 8] = [
 ///
 /// # Errors
 /// When the table cannot be formed, which is a defect of this crate.
-pub fn timeseries(record: &RunRecord) -> Result<Vec<u8>, Error> {
+pub(crate) fn timeseries(record: &RunRecord) -> Result<Vec<u8>, Error> {
     let series = &record.series;
     let kinds = kinds(series);
     let has_instances = series.services.values().any(|s| !s.instances.is_empty());

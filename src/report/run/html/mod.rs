@@ -21,7 +21,7 @@ use study::folder::RunFolder;
 use study::record::{Entry, RunRecord};
 
 /// The whole report of a run.
-pub(crate) fn report(run: &RunFolder, about: &About) -> String {
+pub fn run_html(run: &RunFolder, about: &About) -> String {
     let record = &run.record;
     let mut plots = Plots::default();
     let pictures = chart::pictures(record);

@@ -1,7 +1,6 @@
 //! Names that contain markup must appear as text, in all places where names occur.
 
 use crate::fixture;
-use crate::html;
 use crate::media::chart::picture::{Body, Picture};
 use crate::media::chart::plot::Plot;
 use crate::media::html::About;
@@ -9,7 +8,7 @@ use crate::run::chart;
 use proptest::prelude::*;
 use std::collections::BTreeMap;
 use study::Unit;
-use study::folder::{RunFolder, RunManifest, SavedResult};
+use study::folder::{RunFolder, RunManifest};
 use study::record::{MetricRecord, Node, QueueSeries, RunRecord, Series};
 use study::sweep::{Program, Source};
 
@@ -72,7 +71,7 @@ fn report(record: RunRecord, text: &str) -> String {
         title: None,
         manifest: Some(text.to_owned()),
     };
-    html(&SavedResult::Run(Box::new(run)), &about)
+    super::run_html(&run, &about)
 }
 
 /// The beginnings and ends of all elements, in order.

@@ -31,7 +31,7 @@ fn is_delay_of_lost(queue: &Entry, delay: Option<f64>) -> bool {
             .any(|key| queue.count(key) > 0)
 }
 
-pub use replay::{replay, replay_document};
+pub use replay::replay_document;
 
 /// The lines of the answer. With the one that names the folder, they are 40.
 const MAX_LINES: usize = 39;
@@ -71,13 +71,9 @@ impl Room {
     }
 }
 
-/// The answer in at most 40 lines: the SLOs, the workloads, and what went wrong.
-pub fn page(record: &RunRecord, style: &Style) -> String {
-    page_in(record, None, style)
-}
-
-/// [`page`] for a run whose files are written to a folder, which is shown as a shell accepts it.
-pub fn page_in(record: &RunRecord, folder: Option<&str>, style: &Style) -> String {
+/// The answer in at most 40 lines: the SLOs, the workloads, and what went wrong. The `folder` of its files is given as a
+/// shell accepts it.
+pub fn run_page(record: &RunRecord, folder: Option<&str>, style: &Style) -> String {
     let found = explain_and_diagnose(record);
     let pages = Room::OF_A_SCREEN
         .into_iter()
@@ -87,8 +83,8 @@ pub fn page_in(record: &RunRecord, folder: Option<&str>, style: &Style) -> Strin
         .unwrap_or_default()
 }
 
-/// [`page_in`] without any cut, and with all tables.
-pub fn verbose_page(record: &RunRecord, folder: Option<&str>, style: &Style) -> String {
+/// [`run_page`] without any cut, and with all tables.
+pub fn verbose_run_page(record: &RunRecord, folder: Option<&str>, style: &Style) -> String {
     layout(
         record,
         &explain_and_diagnose(record),
@@ -99,17 +95,12 @@ pub fn verbose_page(record: &RunRecord, folder: Option<&str>, style: &Style) -> 
     .page(style)
 }
 
-/// What [`page`] shows, without any cut and with all tables, as a document.
-pub fn document(record: &RunRecord) -> Document {
-    document_in(record, None)
-}
-
-/// The same for [`page_in`].
-pub fn document_in(record: &RunRecord, folder: Option<&str>) -> Document {
+/// The same as a document.
+pub fn run_document(record: &RunRecord) -> Document {
     layout(
         record,
         &explain_and_diagnose(record),
-        folder,
+        None,
         Room::ALL,
         &WIDE,
     )
@@ -196,7 +187,7 @@ fn tables(record: &RunRecord, doc: &mut Document) {
 
 /// The list of a run's files: the folder as it is to be shown, and their names. Names that differ only in their
 /// ending are shown as one: `latency.{svg,png}`. Beside a deck, its slides and the steps of its plan are shown as patterns.
-pub fn files(folder: &str, names: &[String], style: &Style) -> String {
+pub fn file_list(folder: &str, names: &[String], style: &Style) -> String {
     let parts = names
         .iter()
         .map(|it| it.rsplit_once('.').unwrap_or((it, "")));

@@ -2,14 +2,9 @@
 
 use super::violation;
 use crate::media::document::Document;
-use crate::style::{Style, Tone};
+use crate::style::Tone;
 use crate::units::count;
 use study::Replay;
-
-/// [`replay_document`] for the terminal.
-pub fn replay(replay: &Replay, style: &Style) -> String {
-    replay_document(replay).page(style)
-}
 
 /// The events that led to a point of one replication.
 pub fn replay_document(replay: &Replay) -> Document {
@@ -46,6 +41,7 @@ pub fn replay_document(replay: &Replay) -> Document {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::style::Style;
     use study::record::Violation;
 
     fn found() -> Replay {
@@ -70,7 +66,7 @@ mod tests {
 
     #[test]
     fn the_page_names_the_point_what_led_there_and_what_was_broken() {
-        let page = replay(&found(), &Style::default());
+        let page = replay_document(&found()).page(&Style::default());
         for part in [
             "order · seed 7, run 3",
             "fault: order-1 crash begins",
@@ -86,7 +82,7 @@ mod tests {
             ended_before: true,
             ..found()
         };
-        let page = replay(&early, &Style::default());
+        let page = replay_document(&early).page(&Style::default());
         assert!(page.contains("ended before the requested event"), "{page}");
     }
 }

@@ -1,4 +1,4 @@
-use super::{files, page, verbose_page};
+use super::{file_list, run_page, verbose_run_page};
 use crate::fixture::{checkout, crowded, empty, within};
 use crate::style::Style;
 use study::record::{
@@ -7,20 +7,20 @@ use study::record::{
 use unicode_width::UnicodeWidthStr;
 
 fn verbose(record: &RunRecord) -> String {
-    verbose_page(record, None, &Style::default())
+    verbose_run_page(record, None, &Style::default())
 }
 
 #[test]
 fn the_page_of_any_model_fits_one_screen() {
     let mut record = crowded(60);
     record.warnings = Vec::from_iter((0..50).map(|number| format!("warning {number}")));
-    assert!(page(&record, &Style::default()).lines().count() < 40);
+    assert!(run_page(&record, None, &Style::default()).lines().count() < 40);
     assert!(verbose(&record).contains("warning 49"));
 }
 
 #[test]
 fn the_first_lines_are_the_verdict() {
-    let text = page(&checkout(), &Style::default());
+    let text = run_page(&checkout(), None, &Style::default());
     let lines = text
         .lines()
         .map(|line| Vec::from_iter(line.split_whitespace()).join(" "));
@@ -36,7 +36,7 @@ fn the_first_lines_are_the_verdict() {
 
 #[test]
 fn without_objectives_it_says_so() {
-    let text = page(&empty(), &Style::default());
+    let text = run_page(&empty(), None, &Style::default());
     assert!(text.starts_with("checkout has no SLO"), "{text}");
 }
 
@@ -48,7 +48,7 @@ fn an_objective_without_requests_is_not_missed() {
     record.workloads.get_mut(&idle).unwrap().set("issued", 0);
     record.slo.truncate(1);
     (record.slo[0].value, record.slo[0].met) = (None, false);
-    let text = page(&record, &Style::default());
+    let text = run_page(&record, None, &Style::default());
     assert!(
         text.starts_with("? checkout has no data for its SLO"),
         "{text}"
@@ -81,7 +81,7 @@ fn no_line_is_wider_than_the_terminal() {
                 width,
                 unicode,
             };
-            for line in page(&record, &style).lines() {
+            for line in run_page(&record, None, &style).lines() {
                 assert!(line.width() <= width, "{width} columns: {line}");
             }
         }
@@ -94,7 +94,7 @@ fn the_page_is_ascii_without_unicode() {
         unicode: false,
         ..Style::default()
     };
-    let text = page(&checkout(), &style);
+    let text = run_page(&checkout(), None, &style);
     assert!(text.is_ascii(), "{text}");
 }
 
@@ -104,7 +104,7 @@ fn color_changes_no_letter() {
         color: true,
         ..Style::default()
     };
-    let colored = page(&checkout(), &style);
+    let colored = run_page(&checkout(), None, &style);
     assert!(colored.contains("\u{1b}[1;31m"));
     let mut bare = String::new();
     let mut parts = colored.split('\u{1b}');
@@ -112,7 +112,7 @@ fn color_changes_no_letter() {
     for part in parts {
         bare.push_str(part.split_once('m').unwrap().1);
     }
-    assert_eq!(bare, page(&checkout(), &Style::default()));
+    assert_eq!(bare, run_page(&checkout(), None, &Style::default()));
 }
 
 #[test]
@@ -129,7 +129,7 @@ fn stops_and_violations_are_shown() {
     record.warnings.push("the warm-up could not be told".into());
     let admins = record.workloads.get_mut("admins").unwrap();
     admins.set("issued", 0);
-    let text = page(&record, &Style::default());
+    let text = run_page(&record, None, &Style::default());
     assert!(text.contains("! cut short: interrupted;"));
     assert!(text.contains("broken invariant (atomicity): half a transaction (at 12.5 s,"));
     assert!(text.contains("! the warm-up could not be told\n"));
@@ -169,7 +169,7 @@ fn transactions_say_what_they_cost_and_what_is_left_of_them() {
 #[test]
 fn files_are_named_once() {
     let names = ["summary.csv", "latency.svg", "latency.png"].map(str::to_owned);
-    let text = files("output/checkout", &names, &Style::default());
+    let text = file_list("output/checkout", &names, &Style::default());
     assert_eq!(
         text,
         "\nFiles\n  output/checkout\n    summary.csv latency.{svg,png}\n"
@@ -205,7 +205,7 @@ fn the_interval_within_one_run_is_shown_where_it_is_reliable() {
         width: 120,
         ..Style::default()
     };
-    let text = verbose_page(&record, None, &style);
+    let text = verbose_run_page(&record, None, &style);
     assert_eq!(text.matches("200 ± 14 ms").count(), 1, "{text}");
     assert!(
         text.contains("from the means of 22 batches of 25 s"),
@@ -230,7 +230,7 @@ fn degraded_answers_and_budgets_stand_in_the_verdict() {
         used_requests: 960.0,
         used: Some(4.8 / 2_592.0),
     });
-    let text = page(&record, &Style::default());
+    let text = run_page(&record, None, &Style::default());
     // Long lines are wrapped.
     let words: Vec<&str> = text.split_whitespace().collect();
     let words = words.join(" ");
@@ -307,7 +307,7 @@ fn of_many_services_the_busiest_are_shown() {
 
 #[test]
 fn a_run_has_tables_in_markdown_and_its_sparklines_as_code() {
-    let markdown = super::document(&crate::fixture::checkout()).markdown();
+    let markdown = super::run_document(&crate::fixture::checkout()).markdown();
     for part in [
         "## Services\n\n| service | utilization |",
         "```text\n",

@@ -161,7 +161,7 @@ fn shown(name: &str, unit: Unit, value: f64) -> String {
 ///
 /// # Errors
 /// When one cannot be drawn, which is a defect of this crate.
-pub fn draw(outline: &Outline, record: &SweepRecord) -> Result<Vec<Chart>, Error> {
+pub(crate) fn draw(outline: &Outline, record: &SweepRecord) -> Result<Vec<Chart>, Error> {
     let pictures = pictures(outline, record, SLIDES);
     let alarm = alarm(record);
     pictures

@@ -150,9 +150,7 @@ fn the_report_of_a_stopped_sweep_has_the_figures_of_its_cells() {
     let (mut outline, record) = swept(&[("a.b", ValueType::Integer, &["1", "2", "3"])], &cells);
     outline.cells[1].index = 7;
     outline.stopped = Some("stopped by the user after 2 of 9 cells".into());
-    let sweep = study::folder::SweepFolder { outline, record };
-    let found = study::folder::SavedResult::Sweep(Box::new(sweep));
-    let page = crate::html(&found, &crate::media::html::About::default());
+    let page = crate::sweep_html(&outline, &record, &crate::media::html::About::default());
     // 1 - 0.02 × 2 - 0.001.
     assert!(page.contains("95.9 %"), "{page}");
     assert!(page.contains("after 2 of 9 cells"), "{page}");

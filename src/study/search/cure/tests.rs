@@ -3,7 +3,7 @@
 //! | line | meaning |
 //! | --- | --- |
 //! | `#> run`, `#> check`, `#> explain` | begins a case with the JSON of that question; `explain` reruns nothing |
-//! | `#> diagnose` | `explain` with the reruns of `--no-cures` |
+//! | `#> diagnose` | `explain` with the reruns of `--no-fixes` |
 //! | `#> fixes ID…` | `explain` with its reruns, which tries only the changes with these ids |
 //! | `#> advice` | the whole of `explain`; `fixes` has the ranking |
 //! | `#+ PATH=VALUE` | changes the model for this case |

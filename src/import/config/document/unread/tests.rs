@@ -124,7 +124,7 @@ fn outcome(name: &str, text: &str) -> Option<(String, String)> {
         name: "test".into(),
         ..Options::default()
     };
-    let text = crate::import(vec![source], &options).ok()?.model;
+    let text = crate::import(vec![source], &options).imported.ok()?.model;
     let (model, doubts) = text.split_once("\ndoubts:").unwrap_or((&text, ""));
     let lines = model.lines().filter_map(|line| line.split('#').next());
     Some((lines.map(str::trim_end).collect(), doubts.to_owned()))

@@ -21,7 +21,7 @@ use super::picture::{Body, Picture};
 use crate::media::Error;
 use crate::units::joined;
 use paint::canvas::Canvas;
-use paint::image;
+use paint::image::{self, Letters};
 use sheet::Sheet;
 
 /// SVG and PNG of a chart. A slide is shown without the verdict of its page: `alarm` says what is wrong with the system,
@@ -40,7 +40,7 @@ pub(crate) fn draw_editable(picture: &Picture, alarm: &str) -> Result<Chart, Err
     Ok(Chart {
         name: picture.name,
         of: picture.of.clone(),
-        svg: paint::editable_svg(&canvas, &picture.title),
+        svg: image::svg(&canvas, &picture.title, Letters::Editable),
         png: png(&canvas)?,
     })
 }
@@ -53,7 +53,7 @@ pub(crate) fn files(canvas: &Canvas, name: &'static str, title: &str) -> Result<
     Ok(Chart {
         name,
         of: None,
-        svg: image::svg(canvas, title),
+        svg: image::svg(canvas, title, Letters::Shapes),
         png: png(canvas)?,
     })
 }

@@ -39,7 +39,7 @@ impl Case {
         run(&self.load().1.model, &Options::default(), &Progress::new()).unwrap()
     }
 
-    /// As `explain --no-cures` makes it.
+    /// As `explain --no-fixes` makes it.
     pub(crate) fn diagnose(&self) -> Diagnosis {
         let ((template, loaded), record) = (self.load(), self.run());
         confirm_triggers(&template, &loaded, &self.sets, &record, &Progress::new()).unwrap()
