@@ -115,7 +115,7 @@ impl Groups {
                     log: GroupLog::default(),
                     leadership: Leadership::default(),
                     // Staleness is checked by record, which this checker does not know.
-                    checker: Checker::new(size, None),
+                    checker: Checker::new(size),
                     reported: 0,
                 });
             }

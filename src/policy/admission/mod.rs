@@ -22,8 +22,8 @@ use priority_shedding::PriorityShedding;
 ///
 /// # Requirements on the host
 ///
-/// * It calls [`admit`](Self::admit) for each arriving request, keeps the token with the request, and returns
-///   it once, by [`ended`](Self::ended) or [`dropped`](Self::dropped).
+/// * It calls [`reserve_tokens`](Self::reserve_tokens) for each arriving request, keeps the token with the request, and
+///   returns it once, by [`ended`](Self::ended) or [`dropped`](Self::dropped).
 /// * It calls [`dequeued`](Self::dequeued) for each request that is about to be served, including those that
 ///   did not wait.
 /// * A server that crashes starts with a new admission, and drops the tokens of the old one.
@@ -88,46 +88,15 @@ impl Admission {
         self.layers = layers.collect();
     }
 
-    /// Admits or refuses a request. `random` is only called by [`AdmissionLayer::AdmissionControl`] while it
-    /// refuses a share of the requests.
+    /// Admits or refuses a request. It may wait for its turn at rate limits: `max_waits` has the longest wait for each
+    /// layer, and none for those beyond its end. `tokens` gives, by layer, how many tokens it takes of a token bucket or a
+    /// fixed window. `random` is only called by [`AdmissionLayer::AdmissionControl`] while it refuses a share of the requests.
+    ///
+    /// Also returns the last of its turns, before which the host must not serve it. It holds its places meanwhile.
     ///
     /// # Errors
     ///
     /// [`Rejected`] by the first layer that refuses; the request then holds no places.
-    pub fn admit(
-        &mut self,
-        now: Instant,
-        request: &Arriving,
-        random: &mut impl FnMut() -> u64,
-    ) -> Result<Admitted, Rejected> {
-        self.reserve(now, request, &[], random)
-            .map(|(admitted, _)| admitted)
-    }
-
-    /// As [`admit`](Self::admit), for a request that may wait for its turn at rate limits: `max_waits` has the longest
-    /// wait for each layer, and none for those beyond its end. Also returns the last of its turns, before which the
-    /// host must not serve it. It holds its places meanwhile.
-    ///
-    /// # Errors
-    ///
-    /// As there.
-    #[inline]
-    pub fn reserve(
-        &mut self,
-        now: Instant,
-        request: &Arriving,
-        max_waits: &[Duration],
-        random: &mut impl FnMut() -> u64,
-    ) -> Result<(Admitted, Instant), Rejected> {
-        self.reserve_tokens(now, request, max_waits, |_| None, random)
-    }
-
-    /// As [`reserve`](Self::reserve), for a request that may take several tokens of a token bucket or a fixed window.
-    /// `tokens` gives their number by layer.
-    ///
-    /// # Errors
-    ///
-    /// As there.
     #[inline]
     pub fn reserve_tokens(
         &mut self,

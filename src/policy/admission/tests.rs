@@ -30,6 +30,19 @@ fn dice(mut state: u64) -> impl FnMut() -> u64 {
     }
 }
 
+impl Admission {
+    /// For a request that takes one token, and does not wait.
+    fn admit(
+        &mut self,
+        now: Instant,
+        request: &Arriving,
+        random: &mut impl FnMut() -> u64,
+    ) -> Result<Admitted, Rejected> {
+        let reserved = self.reserve_tokens(now, request, &[], |_| None, random);
+        reserved.map(|(admitted, _)| admitted)
+    }
+}
+
 #[test]
 fn nothing_set_lets_everything_in_and_a_token_is_small() {
     let mut open = admission(vec![]);

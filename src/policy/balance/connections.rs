@@ -53,19 +53,10 @@ impl Connections {
 
     /// The instance for a request: that of the connection whose turn it is. A connection to one of `apart` is only
     /// used if there is no other. `None` if no instance is usable.
+    ///
+    /// Connections to the instances in `kept` stay open, and `usable` only decides about new ones, as the answer of a name
+    /// server does.
     pub fn pick(
-        &mut self,
-        now: Instant,
-        usable: Usable<'_>,
-        apart: &[u32],
-        random: &mut impl FnMut() -> u64,
-    ) -> Option<u32> {
-        self.pick_keeping(now, usable, usable, apart, random)
-    }
-
-    /// As [`Self::pick`], but connections to the instances in `kept` stay open, and `usable` only decides about new
-    /// ones, as the answer of a name server does.
-    pub fn pick_keeping(
         &mut self,
         now: Instant,
         kept: Usable<'_>,

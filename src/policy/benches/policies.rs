@@ -329,7 +329,9 @@ fn admit_end(bencher: Bencher<'_, '_>, layers: Vec<AdmissionLayer>) {
             priority: 1,
             key: ticks.0,
         };
-        let admitted = admission.admit(now, black_box(&request), &mut || u64::MAX);
+        let admitted = admission
+            .reserve_tokens(now, black_box(&request), &[], |_| None, &mut || u64::MAX)
+            .map(|(admitted, _)| admitted);
         if let Ok(token) = admitted {
             admission.dequeued(now, Duration::ZERO);
             admission.ended(now, token, black_box(Outcome::Success));

@@ -32,7 +32,6 @@ const TERMS_KEPT: usize = 64;
 #[derive(Clone, Debug)]
 pub struct Checker {
     nodes: Vec<Progress>,
-    staleness: Option<Duration>,
     leaders: OrderedMap<u64, Node>,
     /// Entries that are proposed, and not yet committed.
     proposed: OrderedMap<Entry, ()>,
@@ -72,11 +71,10 @@ impl Progress {
 }
 
 impl Checker {
-    /// Creates a checker for a group of this size. With `staleness`, no read at any replica may be staler than that.
-    pub fn new(size: u32, staleness: Option<Duration>) -> Self {
+    /// Creates a checker for a group of this size.
+    pub fn new(size: u32) -> Self {
         Self {
             nodes: vec![Progress::NOTHING; size as usize],
-            staleness,
             leaders: OrderedMap::new(),
             proposed: OrderedMap::new(),
             indices: OrderedMap::new(),
@@ -202,7 +200,7 @@ impl Checker {
     /// A replica answers a read from its own state. Returns the staleness: how long ago the
     /// first entry that it misses was acknowledged (a lower bound for a replica that has not yet reported all
     /// forgotten entries).
-    pub fn read(&mut self, now: Instant, node: Node) -> Duration {
+    pub fn read(&self, now: Instant, node: Node) -> Duration {
         let knew = self.nodes[node.0 as usize].last;
         let forgotten = self.base_acknowledged.filter(|_| knew < self.base);
         let missed = self
@@ -210,15 +208,7 @@ impl Checker {
             .iter()
             .skip(knew.saturating_sub(self.base) as usize);
         let missed = missed.filter_map(|slot| slot.acknowledged).chain(forgotten);
-        let behind = missed.min().map_or(Duration::ZERO, |at| now.since(at));
-        if let Some(bound) = self.staleness.filter(|&bound| behind > bound) {
-            self.found(Violation::TooStale {
-                node,
-                behind,
-                bound,
-            });
-        }
-        behind
+        missed.min().map_or(Duration::ZERO, |at| now.since(at))
     }
 
     /// The first hundred violations, in the order in which they happened.

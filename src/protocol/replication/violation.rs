@@ -1,7 +1,6 @@
 //! The rules of a replicated log, as the ways to break them.
 
 use super::{Entry, Node, Term};
-use clock::Duration;
 
 /// A broken rule, as the [`Checker`](super::Checker) reports it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
@@ -79,16 +78,6 @@ pub enum Violation {
         knew: u64,
         /// The last index that was acknowledged when the read began.
         acknowledged: u64,
-    },
-    /// A read was staler than declared.
-    #[error("{node} answered a read {behind} behind; {bound} is declared")]
-    TooStale {
-        /// The replica that answered.
-        node: Node,
-        /// How long ago the first entry that it missed had been acknowledged.
-        behind: Duration,
-        /// The declared bound.
-        bound: Duration,
     },
     /// A replica restored a prefix that is not committed, or that it had reported already.
     #[error("{node} began at {index}, which is no prefix of its own")]

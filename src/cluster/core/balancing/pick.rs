@@ -161,7 +161,7 @@ impl Peers {
         let mut random = Keyed::new(key ^ BALANCER);
         let connections = self.connections.as_mut();
         let picked = connections.and_then(|connections| {
-            connections.pick_keeping(now, kept, usable, attempted, &mut || random.next_u64())
+            connections.pick(now, kept, usable, attempted, &mut || random.next_u64())
         });
         picked.unwrap_or(NONE)
     }

@@ -34,7 +34,7 @@ fn dice(seed: u64) -> impl FnMut() -> u64 {
 fn requests_take_turns_on_the_connections() {
     let (mut few, mut dice) = (connections(&kept(2), 5, 3), dice(1));
     let mut pick = || {
-        few.pick(Instant::ZERO, Usable::All, &[], &mut dice)
+        few.pick(Instant::ZERO, Usable::All, Usable::All, &[], &mut dice)
             .unwrap()
     };
     let picked: Vec<u32> = (0..6).map(|_| pick()).collect();
@@ -45,7 +45,7 @@ fn requests_take_turns_on_the_connections() {
 #[test]
 fn an_instance_that_is_not_usable_loses_its_connection_for_good() {
     let (mut one, mut dice) = (connections(&kept(1), 2, 3), dice(1));
-    let mut pick = |usable| one.pick(Instant::ZERO, usable, &[], &mut dice);
+    let mut pick = |usable| one.pick(Instant::ZERO, usable, usable, &[], &mut dice);
     let first = pick(Usable::All).unwrap();
     let (other, others) = (1 - first, [1 - first]);
     assert_eq!(pick(Usable::Some(&others)), Some(other));
@@ -57,13 +57,13 @@ fn an_instance_that_is_not_usable_loses_its_connection_for_good() {
 fn a_closed_connection_is_made_anew() {
     let (mut one, mut dice) = (connections(&kept(1), 2, 3), dice(1));
     let first = one
-        .pick(Instant::ZERO, Usable::All, &[], &mut dice)
+        .pick(Instant::ZERO, Usable::All, Usable::All, &[], &mut dice)
         .unwrap();
     one.close(Instant::ZERO, 1 - first);
-    let still = one.pick(Instant::ZERO, Usable::All, &[], &mut dice);
+    let still = one.pick(Instant::ZERO, Usable::All, Usable::All, &[], &mut dice);
     assert_eq!(still, Some(first));
     one.close(Instant::ZERO, first);
-    let next = one.pick(Instant::ZERO, Usable::All, &[], &mut dice);
+    let next = one.pick(Instant::ZERO, Usable::All, Usable::All, &[], &mut dice);
     assert_eq!(next, Some(1 - first));
 }
 
@@ -72,13 +72,13 @@ fn a_second_copy_takes_another_connection_if_there_is_one() {
     for (count, moves) in [(1, false), (2, true)] {
         let (mut few, mut dice) = (connections(&kept(count), 2, 3), dice(1));
         let first = few
-            .pick(Instant::ZERO, Usable::All, &[], &mut dice)
+            .pick(Instant::ZERO, Usable::All, Usable::All, &[], &mut dice)
             .unwrap();
         // The turn of the first connection again, so that it has to look for another one.
         if moves {
-            few.pick(Instant::ZERO, Usable::All, &[], &mut dice);
+            few.pick(Instant::ZERO, Usable::All, Usable::All, &[], &mut dice);
         }
-        let second = few.pick(Instant::ZERO, Usable::All, &[first], &mut dice);
+        let second = few.pick(Instant::ZERO, Usable::All, Usable::All, &[first], &mut dice);
         assert_eq!(second != Some(first), moves);
     }
 }
@@ -91,7 +91,7 @@ fn least_requests_counts_connections() {
     };
     let mut dice = dice(1);
     let mut few = Connections::new(&kept(3), Balancer::new(&least, 3, 0));
-    let mut pick = || few.pick(Instant::ZERO, Usable::All, &[], &mut dice);
+    let mut pick = || few.pick(Instant::ZERO, Usable::All, Usable::All, &[], &mut dice);
     let mut picked = [pick(), pick(), pick()];
     picked.sort_unstable();
     assert_eq!(picked, [Some(0), Some(1), Some(2)]);
@@ -109,7 +109,8 @@ fn lifetimes_are_spread_by_a_tenth() {
         let mut one = connections(&config, 2, salt);
         let mut at = |second| {
             let now = Instant::ZERO + SECOND.saturating_mul(second);
-            one.pick(now, Usable::All, &[], &mut dice).unwrap()
+            one.pick(now, Usable::All, Usable::All, &[], &mut dice)
+                .unwrap()
         };
         let first = at(0);
         assert_eq!(at(899), first);

@@ -12,7 +12,7 @@ fn at(ms: u64) -> Instant {
 
 /// Three entries, reported as committed at A in the order of their numbers.
 fn three_at_a() -> Checker {
-    let mut checker = Checker::new(2, Some(Duration::from_millis(10)));
+    let mut checker = Checker::new(2);
     for n in 1..=3 {
         checker.proposed(Entry(n));
         checker.committed(A, n, Some(Entry(n)));
@@ -135,13 +135,6 @@ fn staleness_counts_from_the_first_acknowledgement_that_was_missed() {
     checker.committed(B, 1, Some(Entry(1)));
     assert_eq!(checker.read(at(15), B), Duration::from_millis(10));
     assert_eq!(checker.violations(), []);
-    checker.read(at(16), B);
-    let wanted = Violation::TooStale {
-        node: B,
-        behind: Duration::from_millis(11),
-        bound: Duration::from_millis(10),
-    };
-    assert_eq!(checker.violations(), [wanted]);
 }
 
 #[test]

@@ -164,7 +164,7 @@ impl World {
         };
         let mut world = Self {
             now: Instant::ZERO,
-            checker: Checker::new(config.size, None),
+            checker: Checker::new(config.size),
             totals: Totals::default(),
             trace: VecDeque::new(),
             random: Random::new(settings.seed),
