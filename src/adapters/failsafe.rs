@@ -9,7 +9,7 @@ use failsafe::backoff;
 use failsafe::clock as frozen;
 use failsafe::failure_policy::{consecutive_failures, success_rate_over_time_window};
 use failsafe::{FailurePolicy, Instrument, StateMachine};
-use policy::config::{Alignment, BreakerConfig, CustomConfig, EndOfOpen, Judged, Released, Window};
+use policy::config::{Alignment, BreakerConfig, CustomConfig, EndOfOpen, Judged, Window};
 use policy::custom::{Admit, Custom, Record};
 use policy::{BreakerState, Outcome};
 use std::fmt;
@@ -96,8 +96,12 @@ fn refuse(breaker: &BreakerConfig) -> Result<(), String> {
         "`late`: it does not know when a call began",
     )?;
     refuse_if(
-        matches!(breaker.released, Released::Succeeds | Released::Reopens),
+        breaker.released != usual.released,
         "`released`: it does not see calls that never end",
+    )?;
+    refuse_if(
+        breaker.counts != usual.counts,
+        "`counts`: it counts a call only when that has ended",
     )?;
     refuse_if(
         breaker.open_for > LONGEST,

@@ -103,6 +103,8 @@ fn what_failsafe_cannot_do() {
     add("alignment", |c| c.alignment = Alignment::FirstCall);
     add("late", |c| c.late = Late::Ignored);
     add("released", |c| c.released = Released::Reopens);
+    add("released", |c| c.released = Released::Fails);
+    add("counts", |c| c.counts = Counts::Started);
     add("open_for", |c| c.open_for = Duration::MAX);
     for (word, config) in wrong {
         refused("failsafe", Role::CircuitBreaker(config), &[], word);
