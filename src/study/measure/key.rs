@@ -191,7 +191,7 @@ impl Figure {
     }
 
     /// The figure of a row.
-    pub fn of_row(row: &'static Row) -> Self {
+    pub(crate) fn of_row(row: &'static Row) -> Self {
         row.figure.unwrap_or(Self::Other(&row.name))
     }
 }

@@ -28,7 +28,7 @@ impl Knob {
     ///
     /// # Errors
     /// A message, unless they have the same kind of unit and rise from 0 or above.
-    pub fn new(path: &str, low: &str, high: &str) -> Result<Self, String> {
+    pub(crate) fn new(path: &str, low: &str, high: &str) -> Result<Self, String> {
         let kind = ValueType::of([low, high].into_iter());
         let Some(((dimension, from), to)) = parse_quantity(low).zip(kind.number(high)) else {
             return Err(format!(

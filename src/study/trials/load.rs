@@ -76,7 +76,7 @@ impl Load {
     }
 
     /// The positions of the workloads in the model.
-    pub fn workloads(&self) -> &[usize] {
+    pub(crate) fn workloads(&self) -> &[usize] {
         &self.workloads
     }
 

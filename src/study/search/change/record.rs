@@ -103,7 +103,7 @@ pub struct Dependence {
 
 impl ChangedFigure {
     /// The difference in tolerances; above 0 if the figure got worse.
-    pub fn loss(&self) -> f64 {
+    pub(crate) fn loss(&self) -> f64 {
         let rise = (self.new - self.old) / self.tolerance;
         if self.unit == Unit::Ratio && self.harm().is_none() {
             -rise
