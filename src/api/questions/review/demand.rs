@@ -112,7 +112,8 @@ impl ReviewRequest {
                 found.map_err(|why| Error::input(format!("`{text}`: {why}")).of_key("peak"))?,
             );
         }
-        if forecast.add_to(plan) > MAX_FACTOR && !self.peak.is_empty() {
+        plan.forecast = forecast;
+        if plan.highest_demand() > MAX_FACTOR && !self.peak.is_empty() {
             return Err(Error::input(format!(
                 "the demand may be at most {MAX_FACTOR} times the model's load"
             ))

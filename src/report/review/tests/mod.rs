@@ -77,9 +77,11 @@ fn reviewed(text: &str, growth: Option<&str>) -> Review {
     let template =
         Template::of_text(text.to_owned(), "m.yaml".as_ref(), &Default::default()).unwrap();
     let loaded = template.loaded(&[]).unwrap();
-    let mut plan = ReviewPlan::default();
-    plan.effort = Some(0.03);
-    plan.growth = growth.map(|text| (text.parse().unwrap(), text.to_owned()));
+    let plan = ReviewPlan {
+        effort: Some(0.03),
+        growth: growth.map(|text| (text.parse().unwrap(), text.to_owned())),
+        ..ReviewPlan::default()
+    };
     let file = ModelFile::new("m.yaml", &loaded, &[]);
     review(&template, &loaded, file, &plan, &Progress::new()).unwrap()
 }

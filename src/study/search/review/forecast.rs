@@ -47,12 +47,6 @@ pub struct ForecastFile {
 }
 
 impl Forecast {
-    /// Makes it a part of the settings of a review. Returns the highest demand.
-    pub fn add_to(self, plan: &mut ReviewPlan) -> f64 {
-        plan.forecast = self;
-        plan.demand().into_iter().fold(0.0, f64::max)
-    }
-
     pub(super) fn margin(&self) -> f64 {
         self.margin.unwrap_or(MARGIN)
     }
@@ -66,6 +60,11 @@ impl Forecast {
 }
 
 impl ReviewPlan {
+    /// The highest demand of any month, as a multiple of the model's load.
+    pub fn highest_demand(&self) -> f64 {
+        self.demand().into_iter().fold(0.0, f64::max)
+    }
+
     fn rate(&self) -> Option<Growth> {
         self.growth.as_ref().map(|(growth, _)| *growth)
     }

@@ -96,7 +96,8 @@ pub struct ReviewPlan {
     pub against: Vec<String>,
     /// Does not try other values than the assumed ones.
     pub as_assumed: bool,
-    pub(crate) forecast: forecast::Forecast,
+    /// What is known of the demand besides `growth`.
+    pub forecast: forecast::Forecast,
     /// Leaves out deployments, dependencies, surges, downtime and their fixes.
     pub skips_risks: bool,
 }

@@ -2,6 +2,8 @@
 //!
 //! A key that was only added needs nothing here: its field has a default.
 
+pub(super) mod format_1;
+
 use crate::record::RunRecord;
 use crate::search::shell::plugin_flag;
 use crate::store::output::signature::CommentSyntax;
