@@ -80,7 +80,6 @@ pub use search::compare::{
     scenarios::{PlannedRow, ScenarioTable, TableColumn, TableRow},
     timeline::SettingTimeline,
 };
-pub use search::cure::{Decision, confirm_triggers, diagnose_and_cure, with_profile};
 pub use search::review::{
     forecast::{Forecast, ForecastFile, WorkloadForecast},
     growth::growth_rates,
@@ -132,7 +131,7 @@ pub mod sweep {
     pub use crate::store::sweep::*;
 }
 
-/// The result of any command; with `files`, also how it is written to a folder and read back.
+/// Runs and sweeps with their origin; with `files`, also how results are written to a folder and read back.
 pub mod folder {
     pub use crate::search::saved::*;
     #[cfg(feature = "files")]

@@ -6,7 +6,7 @@ use crate::{SweepResult, WeakestResult};
 use report::About;
 use serde::Serialize;
 use std::path::{Path, PathBuf};
-use study::folder::{SavedResult, migrated, read, read_record, read_result, results};
+use study::folder::{migrated, newest, read_record, read_sweep, results};
 use study::sweep::{Cell, CellStore, Outline};
 use study::{Contents, OutDir, PlannedOutput, ResultKind, WrittenFiles};
 
@@ -227,14 +227,12 @@ impl Destination {
 /// # Errors
 /// It has none, or a broken one.
 pub fn report(folder: &Path, title: Option<&str>) -> Result<String, Error> {
-    let kind = results(folder).first().copied();
-    if kind == Some(ResultKind::Explanation) {
+    let kind = newest(folder)?;
+    if kind == ResultKind::Explanation {
         let why = "an explanation has no report; name the model, or the folder of its run";
         return Err(Error::input(why));
     }
-    if let Some(kind) = kind
-        && let Some(search) = read_search(folder, kind)?
-    {
+    if let Some(search) = read_search(folder, kind)? {
         let report = search.report(title);
         return report.ok_or_else(|| Error::bug("this result has no report"));
     }
@@ -243,11 +241,11 @@ pub fn report(folder: &Path, title: Option<&str>) -> Result<String, Error> {
         manifest: manifest.ok().map(migrated),
         ..About::titled(title)
     };
-    match read(folder)? {
-        SavedResult::Run(run) => Ok(report::run_html(&run, &about)),
-        SavedResult::Sweep(sweep) => Ok(report::sweep_html(&sweep.outline, &sweep.record, &about)),
-        _ => Err(Error::bug("this result has no report")),
+    if kind == ResultKind::Sweep {
+        let sweep = read_sweep(folder)?;
+        return Ok(report::sweep_html(&sweep.outline, &sweep.record, &about));
     }
+    Ok(report::run_html(&study::folder::read_run(folder)?, &about))
 }
 
 /// Reads the run in a folder.
@@ -265,13 +263,10 @@ pub fn read_run(folder: &Path) -> Result<RunResult, Error> {
             kind.command()
         )));
     }
-    match read_result(folder, ResultKind::Run)? {
-        SavedResult::Run(run) => Ok(RunResult {
-            folder: *run,
-            verbose: false,
-        }),
-        _ => Err(Error::bug("this is not the result of a run")),
-    }
+    Ok(RunResult {
+        folder: study::folder::read_run(folder)?,
+        verbose: false,
+    })
 }
 
 /// Combines the shards in these folders into what one machine would have found.

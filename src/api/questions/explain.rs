@@ -16,10 +16,9 @@ use serde::Serialize;
 use study::StudyError;
 use study::TimeLimit;
 use study::advice::ModelFile;
-use study::cure::CurePlan;
+use study::cure::{CurePlan, Decision, confirm_triggers, diagnose_and_cure, with_profile};
 use study::explain::{CureOutcome, CureSearch, Explanation, Price};
-use study::{Decision, changes_conditions};
-use study::{Diagnosis, confirm_triggers, diagnose, diagnose_and_cure, with_profile};
+use study::{Diagnosis, changes_conditions, diagnose};
 
 request! {
     /// Runs the model, finds the triggers and root causes of its incidents, and searches for fixes.

@@ -2,7 +2,7 @@
 //! it knows no threads, clock or files.
 //!
 //! No question uses another, except `review`. They share the `catalogue` of what can go wrong, the `assumptions`, the search for a `cure`,
-//! `choose`, which ranks its finalists as `compare` does, and the single files here. `saved` has their results as folders and reports keep them. Below is what searches for a load share.
+//! `choose`, which ranks its finalists as `compare` does, and the single files here. `saved` has runs and sweeps as folders keep them. Below is what searches for a load share.
 
 pub mod advice;
 pub(crate) mod assumptions;

@@ -1,30 +1,12 @@
-//! The result of any command, as folders keep it and reports show it.
+//! A run and a sweep, as folders keep them and reports show them.
 
-use super::capacity::Capacity;
-use super::compare::Comparison;
 use super::shell::run_command;
-use super::stability::Stability;
 use super::sweep::{Outline, Program, Source, SweepRecord};
 use crate::record::RunRecord;
 use model::{Model, Set};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::path::Path;
-
-/// The result in a folder.
-#[derive(Clone, Debug)]
-pub enum SavedResult {
-    /// From `stormglass run`.
-    Run(Box<RunFolder>),
-    /// From `stormglass sweep` or `merge`.
-    Sweep(Box<SweepFolder>),
-    /// From `stormglass compare`.
-    Comparison(Box<Comparison>),
-    /// From `stormglass capacity`.
-    Capacity(Box<Capacity>),
-    /// From `stormglass stability`.
-    Stability(Box<Stability>),
-}
 
 /// A run and its origin.
 #[derive(Clone, PartialEq, Debug)]

@@ -6,7 +6,7 @@
 use crate::StudyError;
 use crate::measure::json::{to_json, write_json};
 use crate::record::RunRecord;
-use crate::search::saved::{RunFolder, SavedResult, SweepFolder};
+use crate::search::saved::{RunFolder, SweepFolder};
 use crate::search::sweep::design::SweepDesign;
 use crate::search::sweep::{Outline, SweepRecord};
 use crate::store::details::{DETAILS_FORMAT, Details};
@@ -22,7 +22,7 @@ use std::cmp::Reverse;
 use std::path::Path;
 use std::{fs, io};
 
-/// The files that a run writes for [`read`], with their names.
+/// The files that a run writes for [`read_run`], with their names.
 pub fn run_files(run: &RunFolder) -> [(&'static str, Contents<'_>); 4] {
     let details = Details::of(&run.record);
     let details = move |to: &mut dyn io::Write| {
@@ -51,7 +51,7 @@ struct SweepFile {
     design: SweepDesign,
 }
 
-/// The text of the file that a sweep writes for [`read`] in addition to its cells.
+/// The text of the file that a sweep writes for [`read_sweep`] in addition to its cells.
 pub fn sweep_file(outline: &Outline) -> String {
     let (outline, design) = (outline.clone(), outline.design.clone());
     to_json(&SweepFile { outline, design }) + "\n"
@@ -68,60 +68,50 @@ pub fn results(folder: &Path) -> Vec<ResultKind> {
     there.map(|(_, kind)| kind).collect()
 }
 
-/// Reads the newest result in a folder.
+/// The kind of the newest result in a folder.
 ///
 /// # Errors
 ///
-/// [`StudyError::Folder`] says what is missing or broken, and which command creates it.
-#[inline]
-pub fn read(folder: &Path) -> Result<SavedResult, StudyError> {
-    consistently(folder, || match results(folder).first() {
-        Some(newest) => read_kind(folder, *newest),
-        None => Err(unknown(folder)),
-    })
-}
-
-/// Reads the result of a command, even if another command has written to the folder since.
-///
-/// # Errors
-///
-/// [`StudyError::Folder`] says what is missing or broken, and which command creates it.
-pub fn read_result(folder: &Path, kind: ResultKind) -> Result<SavedResult, StudyError> {
+/// [`StudyError::Folder`] says that there is none, and which commands create one.
+pub fn newest(folder: &Path) -> Result<ResultKind, StudyError> {
     consistently(folder, || {
-        if results(folder).contains(&kind) {
-            read_kind(folder, kind)
-        } else {
-            Err(unknown(folder))
-        }
+        let kind = results(folder).first().copied();
+        kind.ok_or_else(|| unknown(folder))
     })
 }
 
-/// Reads a result that is one JSON file. Kinds that [`SavedResult`] does not have are read only this way.
+/// Reads a run, even if another command has written to the folder since.
 ///
 /// # Errors
 ///
 /// [`StudyError::Folder`] says what is missing or broken, and which command creates it.
+pub fn read_run(folder: &Path) -> Result<RunFolder, StudyError> {
+    let kind = ResultKind::Run;
+    consistently(folder, || {
+        if !results(folder).contains(&kind) {
+            return Err(unknown(folder));
+        }
+        Reader { folder, kind }.run()
+    })
+}
+
+/// Reads a sweep with its cells.
+///
+/// # Errors
+///
+/// As [`read_run`].
+pub fn read_sweep(folder: &Path) -> Result<SweepFolder, StudyError> {
+    let kind = ResultKind::Sweep;
+    consistently(folder, || Reader { folder, kind }.sweep())
+}
+
+/// Reads a result that is one JSON file.
+///
+/// # Errors
+///
+/// As [`read_run`].
 pub fn read_record<T: DeserializeOwned>(folder: &Path, kind: ResultKind) -> Result<T, StudyError> {
     consistently(folder, || Reader { folder, kind }.json(kind.file()))
-}
-
-fn read_kind(folder: &Path, kind: ResultKind) -> Result<SavedResult, StudyError> {
-    let reader = Reader { folder, kind };
-    Ok(match kind {
-        ResultKind::Run => SavedResult::Run(Box::new(reader.run()?)),
-        ResultKind::Sweep => SavedResult::Sweep(Box::new(reader.sweep()?)),
-        ResultKind::Comparison => SavedResult::Comparison(reader.json(kind.file())?),
-        ResultKind::Capacity => SavedResult::Capacity(reader.json(kind.file())?),
-        ResultKind::Stability => SavedResult::Stability(reader.json(kind.file())?),
-        ResultKind::Traces => return Err(unknown(folder)),
-        _ => {
-            return Err(StudyError::Folder {
-                path: folder.to_owned(),
-                why: format!("it has the result of `stormglass {}`", kind.command()),
-                way_out: "read it with `read_record`".to_owned(),
-            });
-        }
-    })
 }
 
 /// Reads files of one run only: waits while another process replaces them, completes the swap of a killed
@@ -159,7 +149,6 @@ struct Reader<'a> {
 }
 
 impl Reader<'_> {
-    #[inline]
     fn run(&self) -> Result<RunFolder, StudyError> {
         let mut record: RunRecord = self.json("result.json")?;
         let details: Details<'_> = self.json("details.json")?;
@@ -176,7 +165,6 @@ impl Reader<'_> {
         })
     }
 
-    #[inline]
     fn sweep(&self) -> Result<SweepFolder, StudyError> {
         let SweepFile { outline, design } = self.json("sweep.json")?;
         let outline = Outline { design, ..outline };
@@ -279,9 +267,7 @@ faults:
         let run = a_run();
         let dir = tempfile::tempdir().unwrap();
         write_files(dir.path(), &run_files(&run)).unwrap();
-        let SavedResult::Run(back) = read(dir.path()).unwrap() else {
-            panic!("it is a run");
-        };
+        let back = read_run(dir.path()).unwrap();
         // Values that were not measured are NaN, which does not equal itself.
         assert!(run.record.series.workloads["nobody"].p50_ms[0].is_nan());
         assert_eq!(format!("{back:?}"), format!("{run:?}"));
@@ -320,7 +306,7 @@ faults:
     #[test]
     fn a_missing_file_is_named_with_the_command_that_writes_it() {
         let dir = tempfile::tempdir().unwrap();
-        let error = |folder: &Path| read(folder).unwrap_err().to_string();
+        let error = |folder: &Path| read_run(folder).unwrap_err().to_string();
         let nothing = error(&dir.path().join("nowhere"));
         assert!(nothing.contains("there is no such folder"), "{nothing}");
         let empty = error(dir.path());

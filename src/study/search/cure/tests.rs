@@ -12,10 +12,10 @@
 //!
 //! `INCIDENT=retry_storm cargo test --workspace --lib incidents` runs one file, and prints the answer if it fails.
 
-use super::{CurePlan, Leads, changes};
+use super::{CurePlan, Leads, changes, confirm_triggers, diagnose_and_cure};
 use crate::advice::ModelFile;
 use crate::explain::{Explanation, explain};
-use crate::{Diagnosis, confirm_triggers, diagnose_and_cure, explain_and_diagnose};
+use crate::{Diagnosis, explain_and_diagnose};
 use crate::{Options, Progress, run, to_json};
 use itertools::Itertools;
 use model::{Loaded, Set, Template};

@@ -221,6 +221,7 @@ impl Outline {
     }
 
     /// The cells of a shard, from 1.
+    #[cfg(feature = "files")]
     pub(crate) fn cells_of(&self, shard: u32, of: u32) -> impl Iterator<Item = &Cell> {
         let is_its = move |cell: &&Cell| Self::shard_of(cell.index, of) == shard;
         self.cells.iter().filter(is_its)
