@@ -18,14 +18,14 @@ pub(crate) fn of<'a>(models: impl IntoIterator<Item = &'a Model>) -> BTreeSet<St
             }
         }
         for (id, service) in model.services.iter().enumerate() {
-            if let Some(balancer) = model.custom_balancer(id) {
+            if let Some(balancer) = model.services[id].balancing.custom.as_ref() {
                 found.insert(sentence(
                     &balancer.name,
                     "in the balancer of",
                     &service.name,
                 ));
             }
-            if let Some(custom) = &model.service_options(id).custom_admission {
+            if let Some(custom) = &model.services[id].admission.custom {
                 found.insert(sentence(
                     custom.maker.name(),
                     "in the admission of",

@@ -11,10 +11,10 @@ use super::id::{ReplicaId, RevisionId};
 use super::instance::{Instance, held, meter};
 use clock::Instant;
 use engine::TimerClass;
-use model::{Action, actions, balancer_options, disruption, has_action, passes_on_failures};
+use model::Step;
 use model::{
-    Distribution, Link, Model, Network, Policy, PolicyId, Scheduling, Service, Source, Target,
-    Threading, Workload,
+    Distribution, FaultKind, Link, Model, Network, Policy, PolicyId, Scheduling, Service, Source,
+    Target, Threading, Workload,
 };
 use policy::config::{BalancerConfig, Discipline};
 use policy::{Pipeline, Shortcut};
@@ -187,10 +187,12 @@ fn of_model(model: &Model) -> Path {
         revisions,
         orders,
         workloads,
-        // Each is an event: it ends the compact form, and updates the flags of instances and network.
-        faults: _,
-        // Each belongs to a feature that is listed here.
-        options: _,
+        faults,
+        // Only steps that are left to the general code use them.
+        variables: _,
+        // The policies that make them are looked at below.
+        fallback_calls: _,
+        written: _,
     } = model;
     let policies = policies
         .iter()
@@ -198,19 +200,7 @@ fn of_model(model: &Model) -> Path {
     let mut layers = policies.flat_map(|it| &it.config.layers);
     if layers.any(|it| it.is_deadline() || it.fallback_call().is_some())
         || super::instance::context::are_read(model)
-        || (0..services.len()).any(|it| {
-            has_action(model, it, |step| {
-                matches!(
-                    step,
-                    Action::Call {
-                        instance: Some(_),
-                        ..
-                    }
-                )
-            }) || model.is_drained(it)
-                || model.service_options(it).worker_growth.is_some()
-                || model.service_options(it).refuse.is_some()
-        })
+        || (0..services.len()).any(|service| concerns_callers(model, service))
     {
         return Path::General;
     }
@@ -221,12 +211,9 @@ fn of_model(model: &Model) -> Path {
             && queues.is_empty()
             && config.is_none()
             && deployments.is_empty()
-            && (0..model.faults.len()).all(|fault| disruption(model, fault).is_none())
+            && faults.iter().all(|fault| can_begin_compact(&fault.kind))
             && revisions.is_empty()
             && orders.is_none()
-            && (0..services.len())
-                .all(|service| model.service_options(service).periodic.is_empty())
-            && (0..services.len()).all(|service| model.custom_balancer(service).is_none())
             && !(0..services.len()).any(|service| {
                 meter::is_needed(model, service) || held::is_tracked(model, service)
             })
@@ -235,6 +222,42 @@ fn of_model(model: &Model) -> Path {
                 .iter()
                 .all(|workload| of_workload(model, workload) == Path::Compact),
     )
+}
+
+/// Whether a service has a feature that the fast path would overlook even if the general code serves its instances.
+fn concerns_callers(model: &Model, number: usize) -> bool {
+    let service = &model.services[number];
+    model.has_step(number, |step| {
+        matches!(
+            step,
+            Step::Call {
+                instance: Some(_),
+                ..
+            }
+        )
+    }) || model.is_drained(number)
+        || service.server.worker_growth.is_some()
+        || service.admission.refuse.is_some()
+}
+
+/// Whether a run with this fault may be compact until it begins. Its event ends that form, and updates the flags of
+/// instances and network, at which the fast path looks.
+fn can_begin_compact(fault: &FaultKind) -> bool {
+    match fault {
+        FaultKind::Crash { .. }
+        | FaultKind::CrashLeader { .. }
+        | FaultKind::Pause { .. }
+        | FaultKind::Slow { .. }
+        | FaultKind::SlowDisk { .. }
+        | FaultKind::Errors { .. }
+        | FaultKind::Latency { .. }
+        | FaultKind::Loss { .. }
+        | FaultKind::Partition { .. }
+        | FaultKind::Config { .. }
+        | FaultKind::Surge { .. } => true,
+        // A shutdown waits for the requests of an instance, which must have been counted from the start.
+        FaultKind::Stop { .. } | FaultKind::Drain { .. } => false,
+    }
 }
 
 fn is_instant(network: &Network) -> bool {
@@ -256,124 +279,180 @@ fn of_service(model: &Model, number: usize) -> Path {
         placement: _,
         workers: _,
         threading: Threading::Blocking | Threading::Async,
-        scheduling,
-        quota,
         queue_capacity,
-        discipline,
-        // A request whose caller has given up ends the compact form. The fast path looks at this.
-        abandoned: _,
-        balancer,
-        connections,
-        reconnect: _,
-        priority,
-        slow_start,
-        max_per_instance,
-        outlier_ejection,
+        server,
+        balancing,
         admission,
-        degrade,
-        // Instances start and stop only after a fault, a deployment, or a decision of an autoscaler or a probe.
-        startup: _,
-        shutdown: _,
-        startup_steps,
-        warm_up,
-        liveness,
+        lifecycle,
         discovery,
+        // It comes with a `discovery` that is not static.
+        discovery_preset: _,
         replication,
-        // Instances that need these are tracked.
+        // Its instances are tracked.
         standby: _,
-        memory: _,
         autoscale,
-        contention,
         pools,
         endpoints,
-        is_fair,
-        shard_size,
-        batching,
-        // Only a layer of admission paces.
-        pacing: _,
+        periodic,
+        is_stateful: _,
+        price: _,
     } = &model.services[number];
+    let model::Server {
+        scheduling,
+        quota,
+        discipline,
+        is_fair,
+        // A request whose caller has given up ends the compact form. The fast path looks at this.
+        abandoned: _,
+        batching,
+        contention,
+        // Instances that need it are tracked.
+        memory: _,
+        // The whole model runs in the general code.
+        worker_growth: _,
+        // They concern only the pools of callers.
+        connection_rules: _,
+        passes_on_failures,
+    } = server;
+    let model::Admission {
+        // With either, the whole model runs in the general code.
+        refuse: _,
+        custom: _,
+        layers,
+        // Only layers have costs, and pace.
+        costs: _,
+        pacing: _,
+        degrade,
+    } = admission;
     let has_only_workers_and_a_queue = *scheduling == Scheduling::Fcfs
         && quota.is_none()
         && contention.is_none()
         && *discipline == Discipline::Fifo
         && !is_fair
         && batching.is_none()
-        && admission.layers.is_empty()
+        && layers.is_empty()
         && degrade.is_none()
         && replication.is_none();
-    // What these steps do stays at their instance, or reaches others as a failure, a cancellation or a crash.
-    if !has_only_workers_and_a_queue || has_action(model, number, |step| step.is_extended()) {
+
+    if !has_only_workers_and_a_queue
+        || model.has_step(number, |step| of_step(model, step) == Path::General)
+    {
         return Path::General;
     }
-    let picks_among_all = matches!(
-        balancer,
-        BalancerConfig::Random | BalancerConfig::RoundRobin
-    ) && connections.is_none()
-        && priority.is_none()
-        && slow_start.is_none()
-        && max_per_instance.is_none()
-        && shard_size.is_none()
-        && outlier_ejection.is_none()
-        && balancer_options(model, number).grpc().is_none()
-        && *discovery == model::Discovery::Static;
-    let never_changes =
-        startup_steps.is_none() && warm_up.is_none() && liveness.is_none() && autoscale.is_none();
     let is_compact = |endpoint| {
-        let steps = actions(
-            model,
-            Target {
-                service: number,
-                endpoint,
-            },
-        );
-        matches!(steps.first(), Some(Action::Compute(_))) && are_compact(model, &steps)
+        let steps = model.steps(Target {
+            service: number,
+            endpoint,
+        });
+        matches!(steps.first(), Some(Step::Compute(_))) && are_compact(model, steps)
     };
     compact_if(
-        picks_among_all
-            && never_changes
-            && !passes_on_failures(model, number)
+        picks_among_all(balancing)
+            && *discovery == model::Discovery::Static
+            && never_changes(lifecycle)
+            && autoscale.is_none()
+            && periodic.is_empty()
+            && !passes_on_failures
             && queue_capacity.is_none()
             && pools.is_empty()
             && (0..endpoints.len()).all(is_compact),
     )
 }
 
-fn are_compact(model: &Model, steps: &[Action<'_>]) -> bool {
-    steps.iter().all(|step| match step {
-        Action::Compute(_) => true,
-        Action::Call {
+fn picks_among_all(balancing: &model::Balancing) -> bool {
+    let model::Balancing {
+        balancer,
+        custom,
+        connections,
+        // These three need `connections` or `priority`.
+        reconnect: _,
+        closes_on_timeout: _,
+        primaries: _,
+        priority,
+        slow_start,
+        max_per_instance,
+        shard_size,
+        outlier_ejection,
+        // The whole model runs in the general code.
+        drained: _,
+        // Only gRPC's changes which instances are usable without discovery or ejection.
+        preset: _,
+        // Only `least_requests` has them.
+        weights: _,
+    } = balancing;
+    matches!(
+        balancer,
+        BalancerConfig::Random | BalancerConfig::RoundRobin
+    ) && custom.is_none()
+        && connections.is_none()
+        && priority.is_none()
+        && slow_start.is_none()
+        && max_per_instance.is_none()
+        && shard_size.is_none()
+        && outlier_ejection.is_none()
+        && balancing.grpc().is_none()
+}
+
+fn never_changes(lifecycle: &model::Lifecycle) -> bool {
+    let model::Lifecycle {
+        // Instances start and stop only after a fault, a deployment, or a decision of an autoscaler or a probe.
+        startup: _,
+        startup_timeout: _,
+        shutdown: _,
+        reconciler: _,
+        startup_steps,
+        warm_up,
+        liveness,
+        // Its instances are tracked.
+        recycle: _,
+    } = lifecycle;
+    startup_steps.is_none() && warm_up.is_none() && liveness.is_none()
+}
+
+fn are_compact(model: &Model, steps: &[Step]) -> bool {
+    !Step::any(steps, &|step| of_step(model, step) != Path::Compact)
+}
+
+/// The fastest path that a step allows to its service, apart from the steps within it.
+fn of_step(model: &Model, step: &Step) -> Path {
+    match step {
+        Step::Compute(_) | Step::Choose(_) => Path::Compact,
+        Step::Call {
             target: _,
             policy,
             // Only a service that degrades skips a call.
             optional: _,
-            instance,
-        } => instance.is_none() && is_at_most_a_timeout(model, *policy),
-        Action::Choose(alternatives) => {
-            (alternatives.iter()).all(|(_, steps)| are_compact(model, steps))
-        }
+            instance: None,
+        } => compact_if(is_at_most_a_timeout(model, *policy)),
+        _ if step.is_special_hold() => Path::General,
         // The fast path shares the code for these, or leaves them to the general one, whatever their settings.
-        Action::Wait(_)
-        | Action::Parallel { .. }
-        | Action::Repeat { .. }
-        | Action::Hold { .. }
-        | Action::Fail(..)
-        | Action::Read { .. }
-        | Action::Write { .. }
-        | Action::Replicate(_)
-        | Action::Transaction { .. }
-        | Action::Publish(_)
-        | Action::Cache { .. } => false,
-        // Their service is not plain.
-        Action::Pause(_)
-        | Action::Try { .. }
-        | Action::If { .. }
-        | Action::Per { .. }
-        | Action::Crash(_)
-        | Action::Allocate { .. }
-        | Action::Invalidate { .. }
-        | Action::Add { .. }
-        | Action::Reset(_) => false,
-    })
+        Step::Wait(_)
+        | Step::Parallel { .. }
+        | Step::Repeat { .. }
+        | Step::Hold { .. }
+        | Step::Fail(..)
+        | Step::Read { .. }
+        | Step::Write { .. }
+        | Step::Replicate(_)
+        | Step::Transaction(_)
+        | Step::Publish(_)
+        | Step::Cache(_) => Path::Fast,
+        // What these do stays at their instance, or reaches others as a failure, a cancellation or a crash.
+        Step::Call {
+            instance: Some(_), ..
+        }
+        | Step::Pause(_)
+        | Step::Try { .. }
+        | Step::If { .. }
+        | Step::Per { .. }
+        | Step::Crash(_)
+        | Step::Allocate(_)
+        | Step::Leak(_)
+        | Step::Invalidate { .. }
+        | Step::Increase(..)
+        | Step::Decrease(..)
+        | Step::Reset(_) => Path::General,
+    }
 }
 
 fn of_workload(model: &Model, workload: &Workload) -> Path {

@@ -17,7 +17,7 @@ impl Core {
             service.by_instance.push(Default::default());
         }
         for (number, service) in counters.services.iter_mut().enumerate() {
-            if let Some(quota) = model.services[number].quota {
+            if let Some(quota) = model.services[number].server.quota {
                 let idle = QuotaMeter::new(model.services[number].cores(), quota.period);
                 service.quotas = vec![idle; model.slots(number) as usize];
             }

@@ -3,10 +3,10 @@
 use super::replica_sets::SetId;
 use super::verification::Verification;
 use crate::core::{SlotId, WatchTarget, sampler};
-use clock::Instant;
+use clock::{Duration, Instant};
 use engine::Sampler;
-use model::{DeploymentOptions, PushPlan, consumers_of};
 use model::{Detector, Model, RollbackMode, Strategy, Verify};
+use model::{PushPlan, consumers_of};
 use protocol::deploy::{Rollback, Signal};
 use std::collections::BTreeSet;
 
@@ -38,7 +38,8 @@ pub(super) struct Change {
     pub(super) previous: u32,
     /// Counts up to make earlier timers invalid.
     pub(super) round: u32,
-    pub(super) options: DeploymentOptions,
+    /// The time from its start until an operator rolls it back.
+    pub(super) rollback_after: Option<Duration>,
     /// The earlier versions that do not differ from its own.
     pub(super) equal_versions: Vec<u32>,
     /// The set of instances that it brings.
@@ -166,7 +167,7 @@ impl Change {
                 matches!(
                     strategy,
                     Strategy::RollingUpdate { .. } | Strategy::BlueGreen
-                ) || model.services[service as usize].warm_up.is_some()
+                ) || model.services[service as usize].lifecycle.warm_up.is_some()
             }
             ChangeTarget::Push(_) => false,
         };
@@ -206,7 +207,7 @@ impl Change {
             began_at: Instant::ZERO,
             previous: 0,
             round: 0,
-            options: DeploymentOptions::default(),
+            rollback_after: None,
             equal_versions: Vec::new(),
             set: 0,
             has_alarmed: false,

@@ -35,7 +35,7 @@ use engine::{Keyed, stream_key};
 use events::{Job, Timer};
 use lifecycle::Lifecycle;
 use model::{Model, Place};
-use model::{deployment_options, equal_versions, is_reconciled};
+use model::{equal_versions, is_reconciled};
 use pods::Pod;
 use protocol::deploy::{Delay, Rollback};
 use reconciler::Reconciler;
@@ -72,33 +72,29 @@ impl Keys {
 
 impl Deployments {
     pub(crate) fn new(model: &Model, core: &mut Core, seed: u64, replication: u32) -> Self {
-        let versions = model
-            .deployments
-            .iter()
-            .enumerate()
-            .map(|(number, deployment)| {
-                let target = ChangeTarget::Version {
-                    service: deployment.service as u32,
-                    // The version of a restart is determined when it begins.
-                    version: if deployment.restart {
-                        NONE
-                    } else {
-                        deployment.version
-                    },
-                    strategy: deployment.strategy,
-                };
-                let harmless = core
-                    .revisions
-                    .is_harmless(deployment.service as u32, deployment.version);
-                let change = Change::new(model, target, &deployment.rollback, harmless);
-                Change {
-                    restart: deployment.restart,
-                    at: Some(deployment.at),
-                    options: deployment_options(model, number),
-                    equal_versions: equal_versions(model, deployment.service, deployment.version),
-                    ..change
-                }
-            });
+        let versions = model.deployments.iter().map(|deployment| {
+            let target = ChangeTarget::Version {
+                service: deployment.service as u32,
+                // The version of a restart is determined when it begins.
+                version: if deployment.restart {
+                    NONE
+                } else {
+                    deployment.version
+                },
+                strategy: deployment.strategy,
+            };
+            let harmless = core
+                .revisions
+                .is_harmless(deployment.service as u32, deployment.version);
+            let change = Change::new(model, target, &deployment.rollback, harmless);
+            Change {
+                restart: deployment.restart,
+                at: Some(deployment.at),
+                rollback_after: deployment.rollback_after,
+                equal_versions: equal_versions(model, deployment.service, deployment.version),
+                ..change
+            }
+        });
         let pushes = model.config.iter().flat_map(|centre| &centre.pushes);
         let pushes = pushes.zip(0..).filter_map(|(push, number)| {
             let target = ChangeTarget::Push(number);
@@ -299,17 +295,16 @@ fn drained(model: &Model) -> BTreeMap<(u32, u32), Vec<Place>> {
     for service in (0..model.services.len()).filter(|it| model.is_drained(*it)) {
         all.insert(
             (service as u32, 0),
-            model.service_options(service).drained.clone(),
+            model.services[service].balancing.drained.clone(),
         );
-        for (at, it) in model
+        for it in model
             .revisions
             .iter()
-            .enumerate()
-            .filter(|(_, it)| (it.service, it.version) == (service, 0))
+            .filter(|it| (it.service, it.version) == (service, 0))
         {
             all.insert(
                 (service as u32, it.config),
-                model.revision_options(at).drained.clone(),
+                it.settings.balancing.drained.clone(),
             );
         }
     }

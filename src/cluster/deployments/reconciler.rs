@@ -12,7 +12,7 @@ use super::{Deployments, current, standby};
 use crate::core::{Core, SlotId, Succession};
 use clock::{Duration, Instant};
 use model::{Discovery, Model, Shutdown, Strategy};
-use model::{ReconcilerSettings, instance_sets, keeps_identity_from, reconciler_settings};
+use model::{ReconcilerSettings, instance_sets, keeps_identity_from};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
@@ -68,9 +68,9 @@ impl Reconciler {
             rollout: None,
             canary_traffic: None,
             withheld: None,
-            settings: reconciler_settings(model, number),
+            settings: model.services[number].lifecycle.reconciler,
             nodes: Nodes::of(model, number),
-            shutdown: service.shutdown,
+            shutdown: service.lifecycle.shutdown,
             discovery: service.discovery.clone(),
             keeps_identity_from: keeps_identity_from(model, number),
             has_evicted: false,

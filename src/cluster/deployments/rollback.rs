@@ -9,7 +9,6 @@ use crate::core::{Core, Notice, QueueControl, SlotId};
 use crate::facts::DeploymentFact;
 use clock::Duration;
 use model::Strategy;
-use model::StrategyOptions;
 use protocol::deploy::{End, Next, Task, canaries};
 
 /// The time between two checks whether all instances have a configuration, or all callers know the instances.
@@ -156,15 +155,15 @@ impl Deployments {
                 service, strategy, ..
             } => {
                 let (own, target) = (&mut self.services[service as usize], before as usize);
-                let options = StrategyOptions {
-                    traffic: None,
-                    ..change.options.strategy
-                };
                 let pause = Duration::ZERO;
                 let strategy = match strategy {
                     Strategy::Canary { share, .. } => {
                         let batch = canaries(own.replicas.max(1) as usize, share) as u32;
-                        Strategy::Rolling { batch, pause }
+                        Strategy::Rolling {
+                            batch,
+                            pause,
+                            is_ordered: false,
+                        }
                     }
                     other => other,
                 };
@@ -175,7 +174,7 @@ impl Deployments {
                         self.transfer(core, id, failed);
                     }
                 }
-                self.begin_rollout(core, number, (service, target), (strategy, options));
+                self.begin_rollout(core, number, (service, target), strategy);
             }
         }
     }

@@ -45,15 +45,19 @@ impl Deployments {
             version: own.sets.all[change.set].version,
             strategy,
         };
-        let (set, options, deadline) = (change.set, change.options, own.settings.progress_deadline);
+        let (set, rollback_after, deadline) = (
+            change.set,
+            change.rollback_after,
+            own.settings.progress_deadline,
+        );
         self.begin_change(core, number, before as u32);
-        if let Some(after) = options.rollback_after {
+        if let Some(after) = rollback_after {
             self.set_timer(core, core.now + after, Timer::Undo(number));
         }
         if let Some(deadline) = deadline {
             self.set_timer(core, core.now + deadline, Timer::CheckProgress(number));
         }
-        self.begin_rollout(core, number, (service, set), (strategy, options.strategy));
+        self.begin_rollout(core, number, (service, set), strategy);
     }
 
     fn change_of(&self, push: u32) -> Option<u32> {

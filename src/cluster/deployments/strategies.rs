@@ -5,7 +5,6 @@ use super::{Deployments, Phase, Timer, current, standby};
 use crate::core::{Core, SlotId};
 use clock::{Duration, Instant};
 use model::Strategy;
-use model::StrategyOptions;
 use protocol::deploy::{RollingUpdate, canaries};
 
 /// A rollout in progress, of a new version or back to the previous one.
@@ -47,14 +46,24 @@ impl Deployments {
         core: &mut Core,
         change: u32,
         (service, target): (u32, SetId),
-        (strategy, options): (Strategy, StrategyOptions),
+        strategy: Strategy,
     ) {
         let own = &mut self.services[service as usize];
         let had_surge = matches!(own.strategy, Strategy::RollingUpdate { .. });
-        (own.sets.target, own.strategy, own.canary_traffic) = (target, strategy, options.traffic);
+        (own.sets.target, own.strategy) = (target, strategy);
+        own.canary_traffic = match strategy {
+            Strategy::Canary { traffic, .. } => traffic,
+            _ => None,
+        };
         own.rollout = Some(Rollout {
             change,
-            is_ordered: options.is_ordered,
+            is_ordered: matches!(
+                strategy,
+                Strategy::Rolling {
+                    is_ordered: true,
+                    ..
+                }
+            ),
             step: Step::Due,
             batches: 0,
             updated: Vec::new(),

@@ -13,7 +13,7 @@ use crate::core::{Address, Caller, Core, DrawNumbers};
 use clock::{Duration, Instant};
 use engine::stream_key;
 use model::{Discovery, Gossip, Lease, Model, ServiceId};
-use model::{balancer_options, discovery_preset, eureka, phantom_clients};
+use model::{eureka, phantom_clients};
 use protocol::discovery::{
     GossipConfig, HealthCheckConfig, HealthChecker, LeaseConfig, LeaseHolder, RegistryConfig,
     Subscriber,
@@ -45,7 +45,7 @@ impl ServiceDiscovery {
             }
             match &services[service].discovery {
                 Discovery::Static => continue,
-                Discovery::HealthCheck(_) if discovery_preset(model, service).is_some() => {
+                Discovery::HealthCheck(_) if model.services[service].discovery_preset.is_some() => {
                     for caller in &callers {
                         discovery.add_view(
                             core,
@@ -62,7 +62,7 @@ impl ServiceDiscovery {
                         unhealthy: check.unhealthy,
                         healthy: check.healthy,
                     };
-                    let is_envoy = balancer_options(model, service).is_envoy();
+                    let is_envoy = model.services[service].balancing.is_envoy();
                     let checker = if is_envoy {
                         HealthChecker::envoy(config, 0)
                     } else {
@@ -81,7 +81,7 @@ impl ServiceDiscovery {
                     }
                 }
                 Discovery::Dns { ttl } => {
-                    let channel = balancer_options(model, service).grpc();
+                    let channel = model.services[service].balancing.grpc();
                     let interval = channel.and_then(|it| it.resolution_interval);
                     for caller in &callers {
                         let source = ViewSource::Dns { ttl: *ttl };

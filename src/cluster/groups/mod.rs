@@ -92,7 +92,10 @@ impl Groups {
             if let Some(settings) = &service.replication {
                 let first_replica = groups.replicas.next_id();
                 let (group, size) = (groups.groups.len() as u32, service.instances);
-                let is_consul = model::is_consul_server(model, number);
+                let is_consul = model.services[number]
+                    .replication
+                    .as_ref()
+                    .is_some_and(|it| it.is_consul);
                 for node in 0..size {
                     let path = format!("services.{}.{node}", service.name);
                     let stream = |of| Stream::new(stream_key(seed, replication, &path, of));

@@ -70,24 +70,24 @@ impl Probes {
                 _ => None,
             };
             let readiness = readiness.map(|probe| (Purpose::Readiness, probe));
-            let liveness = service.liveness.map(|probe| (Purpose::Liveness, probe));
+            let liveness = service
+                .lifecycle
+                .liveness
+                .map(|probe| (Purpose::Liveness, probe));
             let instances = core.instances_of(number as u32);
-            let jobs =
-                model
-                    .service_options(number)
-                    .periodic
-                    .iter()
-                    .map(|&(endpoint, interval)| {
-                        (
-                            Purpose::Work,
-                            Probe {
-                                interval,
-                                timeout: interval,
-                                failures: 1,
-                                endpoint: Some(endpoint),
-                            },
-                        )
-                    });
+            let jobs = model.services[number].periodic.iter().map(
+                |&model::PeriodicJob { endpoint, interval }| {
+                    (
+                        Purpose::Work,
+                        Probe {
+                            interval,
+                            timeout: interval,
+                            failures: 1,
+                            endpoint: Some(endpoint),
+                        },
+                    )
+                },
+            );
             let probes = readiness.into_iter().chain(liveness).chain(jobs);
             let probers = (0..)
                 .zip(probes)

@@ -118,7 +118,12 @@ impl Queues {
     }
 
     fn miss_heartbeats(&mut self, core: &mut Core, at: Host, id: SlotId) {
-        let (settings, now) = (self.queues[at.0 as usize].settings, core.now);
+        let model::MessageQueue {
+            heartbeat_timeout,
+            is_pulled,
+            ..
+        } = self.queues[at.0 as usize].settings;
+        let now = core.now;
         let is_frozen = core.is_frozen(self.host(at.0, at.1).address());
         let connection = self.connection(at, id);
         if connection.told == State::Closed {
@@ -126,9 +131,9 @@ impl Queues {
         }
         match connection.expires_at {
             None => {
-                connection.expires_at = Some(now + settings.heartbeat_timeout);
-                set_timer(core, now + settings.heartbeat_timeout, at, id);
-                if settings.is_pulled {
+                connection.expires_at = Some(now + heartbeat_timeout);
+                set_timer(core, now + heartbeat_timeout, at, id);
+                if is_pulled {
                     self.for_groups(core, at, id, |machine, group, consumer, _| {
                         machine.cancel(group, consumer)
                     });

@@ -54,7 +54,7 @@ impl Queues {
             return true;
         };
         // Each delivery to each group has its own draws.
-        let number = if self.queues[queue as usize].options.same_draws {
+        let number = if self.queues[queue as usize].settings.same_draws {
             0
         } else {
             delivery.deliveries
@@ -92,7 +92,7 @@ impl Queues {
             core.delivery_failed(queue, job.instance, poison);
         }
         if poison
-            && self.queues[queue as usize].options.poison_crashes
+            && self.queues[queue as usize].settings.poison_crashes
             && self.ledger.get(message).is_some()
         {
             core.notify(Notice::Kill(job.instance, Kill::Crash));

@@ -9,7 +9,7 @@ use super::{Queues, Timer};
 use crate::core::{Address, Core, Reach, SlotId};
 use clock::{Duration, Instant};
 use engine::{Bits, Keyed};
-use model::{Acks, QueueSettings};
+use model::{Acks, MessageQueue};
 use protocol::broker::{Message, Publish};
 use std::collections::VecDeque;
 
@@ -46,7 +46,7 @@ struct Replica {
 impl ReplicaSet {
     pub(super) fn new(
         instances: impl Iterator<Item = SlotId>,
-        settings: &QueueSettings,
+        settings: &MessageQueue,
         key: u64,
     ) -> Self {
         let replica = |instance| Replica {

@@ -8,7 +8,7 @@ use clock::{Duration, Instant};
 use engine::random::mix;
 use engine::{Bits, Keyed, Sampler, stream_key};
 use model::{MessageQueue, Model, RebalanceProtocol, WhenFull};
-use model::{QueueSettings, queue_settings};
+
 use protocol::broker::{
     self, Backoff, Broker, Checker, Config, Coordinator, Deduplicator, GroupConfig, GroupProtocol,
     Sharing,
@@ -49,7 +49,7 @@ pub(super) struct HostedQueue {
     pub(super) ack_timeout: Duration,
     pub(super) commit_interval: Duration,
     pub(super) poll_every: Option<Duration>,
-    pub(super) settings: QueueSettings,
+    pub(super) settings: MessageQueue,
     /// The number of messages in a producer's full batch.
     pub(super) batch_size: usize,
     /// The instances of its broker service.
@@ -67,7 +67,7 @@ pub(super) struct HostedQueue {
     /// The shortest time from a delivery to the answer that it has failed.
     pub(super) min_failure: Duration,
     poison: f64,
-    pub(super) options: model::QueueOptions,
+
     force: Sampler,
     /// The number of forced writes so far, each of which has its own draws.
     forces: u64,
@@ -128,10 +128,9 @@ impl HostedQueue {
             Some(instance.service as usize) == queue.broker && !instance.is_standby
         });
         let homes = Vec::from_iter(homes.map(|(id, _)| id));
-        let settings = queue_settings(model, queue);
-        let settings = QueueSettings {
-            is_pulled: settings.is_pulled || queue.weight.is_some(),
-            ..settings
+        let settings = MessageQueue {
+            is_pulled: queue.is_pulled || queue.weight.is_some(),
+            ..queue.clone()
         };
         let count = homes.len().clamp(1, queue.partitions as usize) as u32;
         let keys = publishers
@@ -150,7 +149,7 @@ impl HostedQueue {
         let brokers = (0..count).map(|broker| {
             let numbers = (broker..partitions).step_by(count as usize);
             let share = (broker..queue.partitions).step_by(count as usize).count() as u64;
-            let mut config = config(model, queue, retain, share);
+            let mut config = config(queue, retain, share);
             let machine = Broker::new(config.clone(), numbers);
             let Ok(machine) = machine else {
                 unreachable!("a model has no group, prefetch or delivery of 0");
@@ -184,7 +183,7 @@ impl HostedQueue {
         let groups = queue.consumers.iter().map(|consumer| ConsumerGroup {
             service: consumer.service as u32,
             entry: core.program.entries[consumer.service][consumer.endpoint],
-            has_batching: model.services[consumer.service].batching.is_some(),
+            has_batching: model.services[consumer.service].server.batching.is_some(),
             deduplicator: Deduplicator::new(queue.deduplicate_for),
         });
         Self {
@@ -202,8 +201,7 @@ impl HostedQueue {
             prefetch: queue.prefetch,
             ack_timeout: queue.ack_timeout,
             commit_interval: queue.commit_interval,
-            poll_every: model.poll_interval(queue),
-            settings,
+            poll_every: queue.poll_every,
             batch_size: settings.batching.map_or(1, |batching| {
                 settings
                     .messages_in(batching.batch_size)
@@ -222,12 +220,13 @@ impl HostedQueue {
             phase_key: stream_key(seed, replication, &queue.name, "phases"),
             truncated: 0,
             poison: queue.poison,
-            options: model.queue_options(queue),
+
             force: sampler::lower(&queue.force),
             forces: 0,
             key: stream_key(seed, replication, &queue.name, "force"),
             depth: 0,
             replay_from: OrderedMap::new(),
+            settings,
         }
     }
 
@@ -320,7 +319,7 @@ pub(super) fn reach(core: &Core, from: SlotId, broker: Option<SlotId>) -> Reach 
 }
 
 /// `None` unless its consumers poll.
-fn coordinator(queue: &MessageQueue, settings: &QueueSettings) -> Option<Coordinator> {
+fn coordinator(queue: &MessageQueue, settings: &MessageQueue) -> Option<Coordinator> {
     let (true, model::Sharing::Exclusive { rebalance, session }) = (queue.polls, queue.sharing)
     else {
         return None;
@@ -354,7 +353,7 @@ fn min_failure(queue: &MessageQueue) -> Duration {
 }
 
 /// The configuration of a broker with this many of the partitions.
-fn config(model: &Model, queue: &MessageQueue, retain: bool, share: u64) -> Config {
+fn config(queue: &MessageQueue, retain: bool, share: u64) -> Config {
     let all = u64::from(queue.partitions);
     let (sharing, initial_delay, session) = match queue.sharing {
         model::Sharing::Competing => (Sharing::Competing, Duration::ZERO, Duration::ZERO),
@@ -362,8 +361,8 @@ fn config(model: &Model, queue: &MessageQueue, retain: bool, share: u64) -> Conf
             (Sharing::Exclusive { rebalance }, rebalance, session)
         }
     };
-    let purge_at = model.queue_options(queue).purge_at;
-    let poll_interval = model.poll_interval(queue).filter(|_| !queue.polls);
+    let purge_at = queue.purge_at;
+    let poll_interval = queue.poll_every.filter(|_| !queue.polls);
     Config {
         groups: queue.consumers.len() as u32,
         // Rounded up, so that all brokers together have room for the queue's capacity.

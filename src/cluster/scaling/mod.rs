@@ -203,7 +203,7 @@ impl Autoscaler {
         let zero = (autoscale.min == 0).then(|| Zero {
             is_reached: autoscale.starts_at_zero,
             idle: autoscale.idle,
-            interval: model.zero_interval(service as usize),
+            interval: autoscale.zero_interval,
             queues: (0..model.queues.len()).filter(is_consumed).collect(),
             last_backlog: Instant::ZERO,
         });
@@ -217,8 +217,11 @@ impl Autoscaler {
             },
             stabilizer,
             demand: (0, Instant::ZERO),
-            only_waiting: (0..model.queues.len())
-                .filter(|queue| model.counts_only_waiting(service as usize, *queue))
+            only_waiting: (autoscale.metrics.iter())
+                .filter_map(|it| match it.metric {
+                    ScaleMetric::Backlog(queue) if it.counts_only_waiting => Some(queue),
+                    _ => None,
+                })
                 .collect(),
             zero,
             counts: configs[0],

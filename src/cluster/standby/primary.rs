@@ -11,8 +11,8 @@ use crate::core::{Address, Core, Notice, SlotId, TimerHandle, sampler};
 use crate::facts::GroupFact;
 use clock::{Duration, Instant};
 use engine::{Sampler, Stream, stream_key};
+use model::FailoverAgent;
 use model::{CrashMode, Model};
-use model::{FailoverAgent, failover_agent, server_crashes};
 
 #[derive(Debug)]
 pub(super) struct Primary {
@@ -22,8 +22,7 @@ pub(super) struct Primary {
     promotion: Sampler,
     agent: Option<FailoverAgent>,
     voters: Voters,
-    /// The faults that its agent survives.
-    server_crashes: Vec<usize>,
+
     stream: Stream,
     failover: Option<Failover>,
     /// Since when no instance has the role. A primary that is only cut off still has it.
@@ -72,9 +71,9 @@ impl Primary {
             service,
             instance: core.first_instances[number],
             promotion,
-            agent: failover_agent(model, number),
+            agent: model.services[number].failover_agent(),
             voters: Voters::new(model, core, number),
-            server_crashes: server_crashes(model).to_vec(),
+
             stream: Stream::new(stream_key(seed, replication, &path, "promotion")),
             failover: None,
             vacant_since: None,
@@ -161,9 +160,7 @@ impl Primary {
     /// The first phase after a failure, and its length.
     fn after_failure(&mut self, core: &mut Core, failure: Failure) -> (Phase, Duration) {
         let id = self.instance;
-        let is_only_server = core
-            .faults_at(id)
-            .any(|fault| self.server_crashes.contains(&fault));
+        let is_only_server = core.has_lost_only_server(id);
         match self.agent {
             None => (
                 Phase::Suspected(Duration::ZERO),

@@ -2,8 +2,8 @@
 
 use crate::core::{Address, Core, SlotId};
 use clock::Duration;
+use model::FailoverAgent;
 use model::Model;
-use model::{FailoverAgent, failover_agent, failover_voters};
 
 #[derive(Debug)]
 pub(super) struct Voters {
@@ -19,7 +19,7 @@ pub(super) struct Voters {
 impl Voters {
     /// Unless the model names them, there is one beside each instance, and another beside the last to break a tie.
     pub(super) fn new(model: &Model, core: &Core, service: usize) -> Self {
-        let named = failover_voters(model, service);
+        let named = model.services[service].failover_voters();
         let host = named.unwrap_or(service);
         let count = model.services[host].instances as usize;
         let mut places = Vec::from_iter(core.instances_of(host as u32));
@@ -31,7 +31,7 @@ impl Voters {
             places,
             majority: count / 2 + 1,
             can_fail: named.is_some(),
-            patience: match failover_agent(model, service) {
+            patience: match model.services[service].failover_agent() {
                 Some(FailoverAgent::Patroni { retry_timeout, .. }) => retry_timeout,
                 Some(FailoverAgent::Sentinel { down_after }) => down_after,
                 Some(FailoverAgent::Consul(_)) | None => Duration::MAX,

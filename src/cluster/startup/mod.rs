@@ -22,7 +22,7 @@ pub(crate) struct Startups {
 impl Startups {
     pub(crate) fn new(model: &Model, core: &Core) -> Self {
         let retry = |service: &model::Service| {
-            let steps = service.startup_steps.as_ref();
+            let steps = service.lifecycle.startup_steps.as_ref();
             steps.map_or(Duration::ZERO, |steps| steps.retry)
         };
         Self {

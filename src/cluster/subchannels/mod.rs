@@ -12,7 +12,7 @@ use clock::{Duration, Instant};
 use engine::{Bits, Keyed, stream_key};
 use events::{Due, Message, Phase, Timer};
 use model::Model;
-use model::{ConnectsTo, GrpcChannel, balancer_options};
+use model::{ConnectsTo, GrpcChannel};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The growth and the jitter of the backoff, and the least time that an attempt gets (gRPC's `connection-backoff.md`).
@@ -49,7 +49,7 @@ impl Subchannels {
         let key = stream_key(seed, replication, "services", "subchannels");
         let mut channels = BTreeMap::new();
         for (service, callers) in core.callers().into_iter().enumerate() {
-            let Some(settings) = balancer_options(model, service).grpc() else {
+            let Some(settings) = model.services[service].balancing.grpc() else {
                 continue;
             };
             for caller in callers {

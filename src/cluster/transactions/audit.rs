@@ -89,7 +89,7 @@ impl Transactions {
             let plan = &self.plans[transaction.step as usize];
             let retry = plan.retry.as_nanos().saturating_mul(STUCK_AFTER_RETRIES);
             let patience = Duration::from_nanos(retry).saturating_add(plan.timeout);
-            let patience = (plan.options.recovery).map_or(patience, |job| {
+            let patience = (plan.recovery()).map_or(patience, |job| {
                 patience
                     .saturating_add(job.every)
                     .saturating_add(job.older_than)

@@ -137,7 +137,7 @@ impl Transactions {
     pub(super) fn offer_completion(&mut self, core: &mut Core, claim @ (txn, number): Claim) {
         let (service, lacks_fence) = (
             self.participation(claim).service,
-            self.plan(txn).options.lacks_fence,
+            self.plan(txn).lacks_fence(),
         );
         let part = &mut self.ongoing[txn].parts[number as usize];
         let Some(first) =

@@ -15,8 +15,10 @@ impl Transactions {
         let (transaction, checkers) = (&mut self.ongoing[txn], &mut self.checkers);
         let (handler, sites) = (transaction.handler, transaction.participants());
         match transaction.protocol {
-            TransactionProtocol::TwoPhaseCommit { .. } => checkers.two_phase.begun(txn, &sites),
-            TransactionProtocol::Saga => checkers.saga.begun(txn, sites.len()),
+            TransactionProtocol::TwoPhaseCommit { .. } | TransactionProtocol::Xa { .. } => {
+                checkers.two_phase.begun(txn, &sites)
+            }
+            TransactionProtocol::Saga { .. } => checkers.saga.begun(txn, sites.len()),
             TransactionProtocol::Tcc { .. } => checkers.tcc.begun(txn, &sites),
         }
         if transaction.xa.is_some() {

@@ -164,7 +164,7 @@ impl Transactions {
             timers: Vec::with_capacity(2 * plan.parts.len() + 1),
             protocol: plan.protocol,
             coordinator: coordinator.into(),
-            xa: plan.options.is_xa.then(Box::default),
+            xa: plan.is_xa().then(Box::default),
             deadline: core.step_deadline(waiting),
             user: core.step_user(waiting),
             unsent: Vec::new(),

@@ -7,10 +7,10 @@ use super::transaction::{Few, NOWHERE, Part};
 use crate::core::{Core, Keys, NO_KEY, NONE, Origin, Program, SlotId, sampler};
 use clock::Duration;
 use engine::{Keyed, Sampler};
+use model::RecoveryJob;
 use model::{
     Model, OnConflict, Participant, PolicyId, Target, TransactionKeys, TransactionProtocol,
 };
-use model::{TransactionOptions, transaction_options};
 
 /// Separates the draws that are made from the key of a transaction.
 pub(crate) mod purpose {
@@ -54,7 +54,6 @@ pub(crate) struct Plan {
     keys: Option<(Keys, u32)>,
     /// By participant: the keys that it has instead.
     own_keys: Vec<Option<(Keys, u32)>>,
-    pub(crate) options: TransactionOptions,
 }
 
 /// A participating service.
@@ -80,18 +79,14 @@ impl Participation {
 /// The steps of a model, by their numbers, with the names in results.
 pub(crate) fn steps(program: &Program, model: &Model) -> Vec<TransactionStep> {
     let mut steps: Vec<TransactionStep> = Vec::new();
-    for ((target, transaction), options) in program
-        .transactions
-        .iter()
-        .zip(&program.transaction_options)
-    {
+    for (target, transaction) in &program.transactions {
         let name = model.target_name(*target);
         let numbered = |step: &TransactionStep| step.name.split('#').next() == Some(&name);
         let before = steps.iter().filter(|step| numbered(step)).count();
         let protocol = match transaction.protocol {
-            _ if transaction_options(options).is_some_and(|options| options.is_xa) => "xa",
+            TransactionProtocol::Xa { .. } => "xa",
             TransactionProtocol::TwoPhaseCommit { .. } => "two_phase_commit",
-            TransactionProtocol::Saga => "saga",
+            TransactionProtocol::Saga { .. } => "saga",
             TransactionProtocol::Tcc { .. } => "tcc",
         };
         let name = match before {
@@ -111,15 +106,14 @@ impl Plan {
     /// The plan of the step with this number.
     pub(crate) fn new(program: &Program, step: usize) -> Self {
         let (handler, transaction) = &program.transactions[step];
-        let options = transaction_options(&program.transaction_options[step])
-            .cloned()
-            .unwrap_or_default();
-        let all = transaction.participants.iter().enumerate();
-        let parts = all.map(|(number, &endpoints)| Participation {
-            service: endpoints.work.service as u32,
-            endpoints,
-            policy: options.policies.get(number).copied().flatten(),
-        });
+        let parts = transaction
+            .participants
+            .iter()
+            .map(|&endpoints| Participation {
+                service: endpoints.work.service as u32,
+                endpoints,
+                policy: endpoints.policy,
+            });
         let parts = parts.collect();
         // For a coordinator in the handler's own service, the handler's instance is chosen.
         let coordinator = (transaction.coordinator).filter(|service| *service != handler.service);
@@ -134,26 +128,61 @@ impl Plan {
                 _ => false,
             },
             reserved_for: match transaction.protocol {
-                TransactionProtocol::Tcc { reserved_for } => Some(reserved_for),
+                TransactionProtocol::Tcc { reserved_for, .. } => Some(reserved_for),
                 _ => None,
             },
             force: sampler::lower(&transaction.force),
             on_conflict: transaction.on_conflict,
             lock_timeout: transaction.lock_timeout,
             keys: drawn(transaction.keys),
-            own_keys: options.keys.iter().map(|keys| drawn((*keys)?)).collect(),
-            options,
+            own_keys: (transaction.participants.iter())
+                .map(|part| drawn(part.keys?))
+                .collect(),
+        }
+    }
+
+    pub(super) fn is_xa(&self) -> bool {
+        matches!(self.protocol, TransactionProtocol::Xa { .. })
+    }
+
+    /// Whether a try of TCC still reserves after its cancel.
+    pub(super) fn lacks_fence(&self) -> bool {
+        matches!(
+            self.protocol,
+            TransactionProtocol::Tcc {
+                has_fence: false,
+                ..
+            }
+        )
+    }
+
+    /// Whether keys are locked as PostgreSQL locks rows.
+    pub(super) fn has_row_locks(&self) -> bool {
+        self.on_conflict == OnConflict::Race
+    }
+
+    pub(super) fn recovery(&self) -> Option<RecoveryJob> {
+        match self.protocol {
+            TransactionProtocol::Xa { recovery } => recovery,
+            _ => None,
+        }
+    }
+
+    pub(super) fn undo_attempts(&self) -> Option<u32> {
+        match self.protocol {
+            TransactionProtocol::Saga { undo_attempts } => undo_attempts,
+            _ => None,
         }
     }
 
     /// Whether its instances are chosen before they are called, as *Prepare* names all of them.
     pub(super) fn is_pinned(&self) -> bool {
-        matches!(self.protocol, TransactionProtocol::TwoPhaseCommit { .. }) && !self.options.is_xa
+        matches!(self.protocol, TransactionProtocol::TwoPhaseCommit { .. })
     }
 
     /// Whether lost messages are sent again.
     pub(crate) fn retransmits(&self) -> bool {
-        self.options.is_xa || self.timeout == Duration::MAX
+        self.is_xa() || self.timeout == Duration::MAX
     }
 
     /// The keys that the participant with this number locks, in order.

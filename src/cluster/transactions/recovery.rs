@@ -25,9 +25,11 @@ pub(super) fn machines(
     out: &mut Actions,
 ) -> (Box<dyn Machines>, Vec<Txn>) {
     match of.1.protocol {
-        TransactionProtocol::Saga => (saga::recover(of, now, log, out), Vec::new()),
+        TransactionProtocol::Saga { .. } => (saga::recover(of, now, log, out), Vec::new()),
         TransactionProtocol::Tcc { .. } => (tcc::recover(of, now, log, out), Vec::new()),
-        TransactionProtocol::TwoPhaseCommit { .. } => two_phase::recover(of, now, log, out),
+        TransactionProtocol::TwoPhaseCommit { .. } | TransactionProtocol::Xa { .. } => {
+            two_phase::recover(of, now, log, out)
+        }
     }
 }
 

@@ -184,7 +184,7 @@ impl Transactions {
     /// With row locks, a compensation locks the rows of its step first.
     fn undo_step(&mut self, core: &mut Core, claim @ (txn, step): Claim) {
         let has_handler = self.participation(claim).target(JobKind::Undo).is_some();
-        if !has_handler || !self.plan(txn).options.has_row_locks {
+        if !has_handler || !self.plan(txn).has_row_locks() {
             return self.undo_or_confirm(core, claim, JobKind::Undo);
         }
         let part = &mut self.ongoing[txn].parts[step as usize];
@@ -198,7 +198,7 @@ impl Transactions {
     /// orchestrator then goes on to the steps before it.
     pub(super) fn gives_up_undo(&mut self, core: &mut Core, (txn, step): Claim) -> bool {
         let saga = &mut self.ongoing[txn];
-        let limit = core.program.transaction_options[saga.step as usize].undo_attempts;
+        let limit = self.plans[saga.step as usize].undo_attempts();
         if limit.is_none_or(|limit| saga.parts[step as usize].step.tries < limit) {
             return false;
         }

@@ -78,7 +78,7 @@ impl Step {
     }
 
     pub(super) fn refuses_work(&self, plan: &Plan) -> bool {
-        self.is_cancelled && !plan.options.lacks_fence
+        self.is_cancelled && !plan.lacks_fence()
     }
 
     /// Whether an attempt is on its way that it would serve.
@@ -120,7 +120,7 @@ impl Transactions {
     /// An attempt has done the work. Only now does the state machine get the request, so that an attempt that fails leaves no
     /// record, and can be retried.
     pub(super) fn step_done(&mut self, core: &mut Core, claim @ (txn, number): Claim) {
-        let lacks_fence = self.plan(txn).options.lacks_fence;
+        let lacks_fence = self.plan(txn).lacks_fence();
         let transaction = &mut self.ongoing[txn];
         let (from, is_saga) = (transaction.coordinator, transaction.is_saga());
         let part = &mut transaction.parts[number as usize];
@@ -204,7 +204,7 @@ impl Transactions {
             || part.step.is_uncertain
             || !part.is_idle()
             || part.step.expects_work(core, plan)
-            || plan.options.lacks_fence;
+            || plan.lacks_fence();
         let reply: Body = if transaction.is_saga() {
             saga::reply(claim, is_done)
         } else {

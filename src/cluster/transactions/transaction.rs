@@ -251,11 +251,11 @@ impl Transaction {
     }
 
     pub(crate) fn is_saga(&self) -> bool {
-        matches!(self.protocol, TransactionProtocol::Saga)
+        matches!(self.protocol, TransactionProtocol::Saga { .. })
     }
 
     pub(crate) fn is_two_phase(&self) -> bool {
-        matches!(self.protocol, TransactionProtocol::TwoPhaseCommit { .. })
+        self.protocol.is_two_phase()
     }
 
     pub(crate) fn site(&mut self, site: Site) -> Option<&mut SiteState> {

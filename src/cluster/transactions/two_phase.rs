@@ -35,7 +35,7 @@ pub(super) fn recover(
     let coordinator =
         Coordinator::recover(config, now, &log, &mut out.coordinator.list).expect(VALID);
     // A database never ends a session that is idle in a transaction.
-    let work_timeout = if plan.options.is_xa {
+    let work_timeout = if plan.is_xa() {
         Duration::MAX
     } else {
         plan.timeout
@@ -169,7 +169,7 @@ impl Transactions {
                     wait: Wait::Outcome,
                 },
                 _,
-            ) if self.plan(txn).options.recovery.is_some() => self.await_recovery(core, txn, site),
+            ) if self.plan(txn).recovery().is_some() => self.await_recovery(core, txn, site),
             Action::SetTimer(TimerId { txn, wait }, at) => {
                 self.set_timer(core, at, (txn, site), TimerKind::TwoPhase(wait))
             }

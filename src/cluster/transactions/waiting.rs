@@ -17,7 +17,7 @@ impl Transactions {
             self.plan(txn),
             self.ongoing[txn].parts[number as usize].site,
         );
-        if plan.options.has_row_locks {
+        if plan.has_row_locks() {
             let late = core.now + plan.lock_timeout.unwrap_or(Duration::MAX);
             self.set_timer(core, late, (txn, site), TimerKind::LockTimeout(number));
             self.set_timer(

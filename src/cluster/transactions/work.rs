@@ -191,8 +191,7 @@ impl Transactions {
         let (mut granted, mut passed_over) = (Vec::new(), Vec::new());
         for &key in &part.keys[..held] {
             let race = plan
-                .options
-                .has_row_locks
+                .has_row_locks()
                 .then(|| Keyed::child(transaction.key ^ purpose::RACE, key.into()));
             granted.append(&mut locks.release(key, race));
             if race.is_some() {

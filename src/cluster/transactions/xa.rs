@@ -141,7 +141,7 @@ impl Transactions {
 
     /// Whether a message of a state machine is not sent now: it waits for its turn, or is left to the recovery job.
     pub(super) fn holds_back(&mut self, txn: Txn, to: Site, message: &Message) -> bool {
-        let has_job = self.plan(txn).options.recovery.is_some();
+        let has_job = self.plan(txn).recovery().is_some();
         let transaction = &mut self.ongoing[txn];
         match message {
             Message::Inquiry { .. } => return has_job,
@@ -211,7 +211,7 @@ impl Transactions {
 
     /// Waits for the next run of the recovery job that finds the transaction at a site old enough.
     pub(super) fn await_recovery(&mut self, core: &mut Core, txn: Txn, site: Site) {
-        let Some(job) = self.plan(txn).options.recovery else {
+        let Some(job) = self.plan(txn).recovery() else {
             return;
         };
         let voted = self.ongoing[txn].site(site).and_then(|state| state.voted);

@@ -26,7 +26,7 @@ pub(crate) struct WarmUps {
 impl WarmUps {
     pub(crate) fn new(model: &Model, core: &Core) -> Self {
         Self {
-            settings: model.services.iter().map(|s| s.warm_up).collect(),
+            settings: model.services.iter().map(|s| s.lifecycle.warm_up).collect(),
             incarnations: vec![0; core.instances.len()],
         }
     }

@@ -20,7 +20,7 @@ pub(crate) struct GrowingWorkers {
 impl GrowingWorkers {
     pub(crate) fn new(model: &Model) -> Self {
         let settings = (0..model.services.len())
-            .filter_map(|at| Some((at as u32, model.service_options(at).worker_growth?)));
+            .filter_map(|at| Some((at as u32, model.services[at].server.worker_growth?)));
         Self {
             settings: settings.collect(),
             last_wait: BTreeMap::new(),

@@ -293,15 +293,12 @@ pub(crate) fn revisions(
                 let whole = Model {
                     services,
                     policies,
-                    options: cx.options.clone(),
+                    fallback_calls: cx.fallback_calls.clone(),
                     ..model.clone()
                 };
                 endless_calls::check(&whole, &changed, cx);
                 let mut services = whole.services;
-                model
-                    .options
-                    .revisions
-                    .push(cx.options.services.swap_remove(service));
+
                 made.push(Revision {
                     service,
                     version: version as u32,
@@ -316,8 +313,10 @@ pub(crate) fn revisions(
         }
     }
     model.revisions = made;
-    model.options.pushes.configs = configs;
-    model.options.pushes.services = Vec::from_iter(pushes.iter().map(|push| push.services(model)));
+    let services = Vec::from_iter(pushes.iter().map(|push| push.services(model)));
+    if let Some(centre) = &mut model.config {
+        (centre.prepared.configs, centre.prepared.services) = (configs, services);
+    }
 }
 
 /// The tree with these changes. One that builds on a change which is missing is left out with it.

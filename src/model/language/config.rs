@@ -200,7 +200,7 @@ pub(crate) fn resolve(
         };
         let own = changes.last().filter(|_| back_to.is_none());
         let service = own.and_then(Changes::only_service);
-        cx.options.events.pushes.push(WrittenPush {
+        cx.events.pushes.push(WrittenPush {
             position: push.position,
             target: service.and_then(|name| {
                 names
@@ -210,12 +210,13 @@ pub(crate) fn resolve(
             }),
             goes_back: back_to.is_some(),
         });
-        cx.options.pushes.strategies.push(push.strategy);
+
         pushes.push(Push {
             at: Instant::ZERO + push.at,
             config: back_to.unwrap_or(changes.len() as u32),
             label,
             fault,
+            strategy: push.strategy,
             rollback: push
                 .rollback
                 .map(|shape| resolve_config_rollback(shape, names, cx)),
@@ -226,6 +227,7 @@ pub(crate) fn resolve(
         propagation,
         pushes,
         configs,
+        prepared: Default::default(),
     });
     (centre, changes)
 }
@@ -249,10 +251,12 @@ fn plan((position, push): (usize, PushShape)) -> Option<PlannedPush> {
             StagesShape::Rolling(rolling) => Strategy::Rolling {
                 batch: rolling.batch.0,
                 pause: rolling.pause.value,
+                is_ordered: false,
             },
             StagesShape::Canary(canary) => Strategy::Canary {
                 share: canary.share.0,
                 watch: canary.r#for.0,
+                traffic: None,
             },
         },
         rollback: push.rollback.map(|rollback| rollback.value),

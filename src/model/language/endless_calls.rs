@@ -6,7 +6,7 @@ use crate::language::transactions;
 use crate::syntax::problem::Span;
 use crate::syntax::set::{find, value_at};
 use crate::syntax::tree::Node;
-use crate::types::actions::{Action, actions, handler_actions};
+use crate::types::Step;
 use crate::types::calls::{CallKind, CallSite, Caller, sites_of};
 use crate::types::{Distribution, Model, PolicyId, Target};
 use clock::Duration;
@@ -55,15 +55,13 @@ impl Cycle {
 
     /// Whether a round may take time. Messages that circle in this way are a job that repeats itself, and can be simulated.
     fn takes_time(&self, model: &Model) -> bool {
-        let is_work = |step: &Action<'_>| match step {
-            Action::Compute(time) | Action::Wait(time) | Action::Pause(time) => {
-                time.mean_ns() > 0.0
-            }
-            Action::Call { target, .. } => self.0.iter().all(|call| call.target != *target),
-            Action::Transaction { .. } | Action::Replicate(_) => true,
+        let is_work = |step: &Step| match step {
+            Step::Compute(time) | Step::Wait(time) | Step::Pause(time) => time.mean_ns() > 0.0,
+            Step::Call { target, .. } => self.0.iter().all(|call| call.target != *target),
+            Step::Transaction(_) | Step::Replicate(_) => true,
             _ => false,
         };
-        (self.0.iter()).any(|call| Action::any(&actions(model, call.target), &is_work))
+        (self.0.iter()).any(|call| Step::any(model.steps(call.target), &is_work))
     }
 }
 
@@ -178,11 +176,6 @@ impl Ends {
 
 /// Which endpoints can terminate, as a fixed point.
 fn fixpoint(model: &Model, followed: Followed) -> Ends {
-    let services = model.services.iter().zip(&model.options.services);
-    let handlers = Vec::from_iter(services.map(|(service, options)| {
-        let endpoints = 0..service.endpoints.len();
-        Vec::from_iter(endpoints.map(|endpoint| handler_actions(service, options, endpoint)))
-    }));
     let by_service = model
         .services
         .iter()
@@ -197,8 +190,8 @@ fn fixpoint(model: &Model, followed: Followed) -> Ends {
     loop {
         let mut changed = false;
         for &index in &order {
-            for (number, steps) in handlers[index].iter().enumerate() {
-                let (now, _) = sequence(steps, model, &ends);
+            for (number, endpoint) in model.services[index].endpoints.iter().enumerate() {
+                let (now, _) = sequence(&endpoint.steps, model, &ends);
                 changed |= ends.by_service[index][number] != now;
                 ends.by_service[index][number] = now;
             }
@@ -214,7 +207,7 @@ fn fixpoint(model: &Model, followed: Followed) -> Ends {
 /// at an idle instance, and infinite where it is not known.
 type Course = (Termination, f64);
 
-fn sequence(steps: &[Action<'_>], model: &Model, ends: &Ends) -> Course {
+fn sequence(steps: &[Step], model: &Model, ends: &Ends) -> Course {
     let (mut fails, mut time_ns) = (false, 0.0);
     for step in steps {
         let inner = step.inner().into_iter();
@@ -229,21 +222,23 @@ fn sequence(steps: &[Action<'_>], model: &Model, ends: &Ends) -> Course {
     (Termination::SUCCEEDS.or_fails_if(fails), time_ns)
 }
 
-/// `inner` has the courses of [`Action::inner`].
-fn of_step(step: &Action<'_>, inner: &[Course], model: &Model, ends: &Ends) -> Termination {
+/// `inner` has the courses of [`Step::inner`].
+fn of_step(step: &Step, inner: &[Course], model: &Model, ends: &Ends) -> Termination {
     let parts = || inner.iter().map(|(termination, _)| *termination);
     match step {
-        Action::Compute(_)
-        | Action::Wait(_)
-        | Action::Pause(_)
-        | Action::Allocate { .. }
-        | Action::Invalidate { .. }
-        | Action::Add { .. }
-        | Action::Reset(_)
-        | Action::Read { .. }
-        | Action::Replicate(_)
-        | Action::Repeat { times: 0, .. } => Termination::SUCCEEDS,
-        Action::Publish(queue) => {
+        Step::Compute(_)
+        | Step::Wait(_)
+        | Step::Pause(_)
+        | Step::Allocate(_)
+        | Step::Leak(_)
+        | Step::Invalidate { .. }
+        | Step::Increase(..)
+        | Step::Decrease(..)
+        | Step::Reset(_)
+        | Step::Read { .. }
+        | Step::Replicate(_)
+        | Step::Repeat { times: 0, .. } => Termination::SUCCEEDS,
+        Step::Publish(queue) => {
             let mut consumers = model
                 .queues
                 .iter()
@@ -257,15 +252,13 @@ fn of_step(step: &Action<'_>, inner: &[Course], model: &Model, ends: &Ends) -> T
             Termination::SUCCEEDS.or_fails_if(true)
         }
         // The lookup may hit, and the variable may be 0.
-        Action::Cache { .. } | Action::Per { .. } => {
-            parts().fold(Termination::SUCCEEDS, Termination::or)
-        }
-        Action::Write { if_unchanged, .. } => Termination::SUCCEEDS.or_fails_if(*if_unchanged),
-        Action::Fail(ratio, _) | Action::Crash(ratio) => Termination {
+        Step::Cache(_) | Step::Per { .. } => parts().fold(Termination::SUCCEEDS, Termination::or),
+        Step::Write { if_unchanged, .. } => Termination::SUCCEEDS.or_fails_if(*if_unchanged),
+        Step::Fail(ratio, _) | Step::Crash(ratio) => Termination {
             succeeds: *ratio < 1.0,
             fails: *ratio > 0.0,
         },
-        Action::Call {
+        Step::Call {
             target,
             policy,
             optional,
@@ -281,7 +274,7 @@ fn of_step(step: &Action<'_>, inner: &[Course], model: &Model, ends: &Ends) -> T
                 fails: call.fails && !*optional,
             }
         }
-        Action::Parallel { require, .. } => {
+        Step::Parallel { require, .. } => {
             // Branches go on when the step is decided, so each must end.
             if !parts().all(Termination::can_end) {
                 return Termination::NEVER;
@@ -291,7 +284,7 @@ fn of_step(step: &Action<'_>, inner: &[Course], model: &Model, ends: &Ends) -> T
             let fails = parts().filter(|branch| branch.fails).count() + require > inner.len();
             Termination { succeeds, fails }
         }
-        Action::Choose(alternatives) => {
+        Step::Choose(alternatives) => {
             let possible = parts()
                 .zip(alternatives)
                 .filter(|(_, (weight, _))| *weight > 0.0);
@@ -299,24 +292,22 @@ fn of_step(step: &Action<'_>, inner: &[Course], model: &Model, ends: &Ends) -> T
                 any.or(alternative)
             })
         }
-        Action::If { .. } | Action::Repeat { .. } => {
-            parts().fold(Termination::NEVER, Termination::or)
-        }
+        Step::If { .. } | Step::Repeat { .. } => parts().fold(Termination::NEVER, Termination::or),
         // Its `connect` may be skipped, or fail.
-        Action::Hold { .. } => inner[0].0.or_fails_if(parts().any(|part| part.fails)),
-        Action::Try { steps, timeout, .. } => {
+        Step::Hold { .. } => inner[0].0.or_fails_if(parts().any(|part| part.fails)),
+        Step::Try { steps, timeout, .. } => {
             let tried = within(*timeout, steps, inner[0]);
             let Some(fallback) = parts().nth(1).filter(|_| tried.fails) else {
                 return tried;
             };
             // No fallback runs after a crash.
-            let fails = Action::any(
+            let fails = Step::any(
                 steps,
-                &|step| matches!(step, Action::Crash(ratio) if *ratio > 0.0),
+                &|step| matches!(step, Step::Crash(ratio) if *ratio > 0.0),
             );
             Termination { fails, ..tried }.or(fallback)
         }
-        Action::Transaction { transaction, .. } => {
+        Step::Transaction(transaction) => {
             // A timeout ends the transaction, but not the work of its participants.
             if !transactions::targets(transaction).all(|target| ends.of(target).can_end()) {
                 return Termination::NEVER;
@@ -367,45 +358,39 @@ fn of_calls(calls: &[(Target, Option<PolicyId>)], model: &Model, ends: &Ends) ->
 }
 
 /// The time of a step's [`Course`].
-fn longest_ns(step: &Action<'_>, inner: &[Course], termination: Termination) -> f64 {
+fn longest_ns(step: &Step, inner: &[Course], termination: Termination) -> f64 {
     let times = inner.iter().map(|(_, time_ns)| *time_ns);
     match step {
-        Action::Compute(time) | Action::Wait(time) | Action::Pause(time) => match time {
+        Step::Compute(time) | Step::Wait(time) | Step::Pause(time) => match time {
             Distribution::Constant(time) => time.as_nanos() as f64,
             Distribution::Uniform { high, .. } => *high,
             _ => f64::INFINITY,
         },
-        Action::Call { .. } | Action::Transaction { .. } | Action::Publish(_)
-            if !termination.can_end() =>
-        {
+        Step::Call { .. } | Step::Transaction(_) | Step::Publish(_) if !termination.can_end() => {
             0.0
         }
-        Action::Call { .. }
-        | Action::Transaction { .. }
-        | Action::Publish(_)
-        | Action::Replicate(_)
-        | Action::Per { .. } => f64::INFINITY,
-        Action::Repeat { times: 0, .. } => 0.0,
-        Action::Repeat { times: rounds, .. } if termination.succeeds => {
+        Step::Call { .. }
+        | Step::Transaction(_)
+        | Step::Publish(_)
+        | Step::Replicate(_)
+        | Step::Per { .. } => f64::INFINITY,
+        Step::Repeat { times: 0, .. } => 0.0,
+        Step::Repeat { times: rounds, .. } if termination.succeeds => {
             f64::from(*rounds) * times.sum::<f64>()
         }
-        Action::Try { .. } | Action::Hold { .. } | Action::Parallel { .. } => times.sum(),
+        Step::Try { .. } | Step::Hold { .. } | Step::Parallel { .. } => times.sum(),
         _ => times.fold(0.0, f64::max),
     }
 }
 
 /// How the steps of a `try` end. Its timeout leaves a cycle only if it can come before the call, as the callee goes on.
-fn within(
-    timeout: Duration,
-    steps: &[Action<'_>],
-    (termination, longest_ns): Course,
-) -> Termination {
+fn within(timeout: Duration, steps: &[Step], (termination, longest_ns): Course) -> Termination {
     if timeout == Duration::MAX {
         return termination;
     }
     let timeout_ns = timeout.as_nanos() as f64;
     let shortest = steps.iter().map(|step| match step {
-        Action::Compute(time) | Action::Wait(time) | Action::Pause(time) => time.min_ns(),
+        Step::Compute(time) | Step::Wait(time) | Step::Pause(time) => time.min_ns(),
         _ => 0.0,
     });
     Termination {

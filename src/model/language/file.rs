@@ -119,7 +119,7 @@ pub(super) fn read_tree(
     match model {
         Some(mut model) if cx.problems.is_empty() => {
             sources.tree = Some(tree);
-            model.options.origin.0 = Some(sources.clone().into());
+            model.written.sources = Some(sources.clone().into());
             sources.assumptions = assumed.into_iter().map(|one| one.assumption).collect();
             Ok(Loaded { model, sources })
         }

@@ -91,6 +91,7 @@ record! {
 /// The SLOs of `slo.groups`, whose losses must be known.
 pub(crate) fn resolve_groups(
     groups: NamedMap<GroupSloShape>,
+    services: &[crate::Service],
     names: &Names,
     cx: &mut Reader<'_>,
 ) -> Vec<(ServiceId, f64)> {
@@ -99,11 +100,9 @@ pub(crate) fn resolve_groups(
         let (Some(service), Some(own)) = (names.service(&name, cx), own) else {
             continue;
         };
-        if cx
-            .options
-            .services
+        if services
             .get(service)
-            .is_some_and(|options| options.standby_lag.is_some())
+            .is_some_and(|it| it.standby_lag().is_some())
         {
             limits.push((service, own.lost_writes.0));
         } else if cx.problems.is_empty() {

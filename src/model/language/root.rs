@@ -111,20 +111,20 @@ pub(crate) fn read(tree: &Node, file_stem: &str, cx: &mut Reader<'_>) -> Option<
     });
     let network = network::resolve(root.network, &names, cx);
     let machines = machines::resolve(root.zones.as_deref(), root.services.as_deref(), cx);
-    cx.options.variables = variables::resolve(entries(root.variables), &names, cx);
+    cx.variables = variables::resolve(entries(root.variables), &names, cx);
     let policies = policies::resolve(entries(root.policies), &names, cx);
     let services = services::resolve(entries(root.services), &names, cx);
     if let Some(groups) = groups {
-        slo.lost_writes = objectives::resolve_groups(groups.value, &names, cx);
+        slo.lost_writes = objectives::resolve_groups(groups.value, &services, &names, cx);
     }
     let mut workloads = workloads::resolve(entries(root.workloads), &names, cx);
     let load = root.run.load.as_ref().map(|level| level.value);
-    events::note_profiles(tree, &workloads, load, &mut cx.options.events);
+    events::note_profiles(tree, &workloads, load, &mut cx.events);
     if let Some(level) = root.run.load.as_ref().filter(|_| cx.problems.is_empty()) {
         load_level::apply(level, &mut workloads, cx);
     }
     let (mut faults, bad_pushes) = root.faults.map_or_else(Default::default, |list| {
-        faults::resolve(list.value, &machines, &names, cx)
+        faults::resolve(list.value, &machines, &services, &names, cx)
     });
     // Like the prices, it is read from the sources.
     let _ = &root.currency;
@@ -141,8 +141,8 @@ pub(crate) fn read(tree: &Node, file_stem: &str, cx: &mut Reader<'_>) -> Option<
     let orders = root
         .orders
         .and_then(|orders| orders::resolve(orders.value, &services, &names, cx));
-    events::note_push_texts(tree, &mut cx.options.events);
-    events::note_timed_steps(tree, &mut cx.options.events);
+    events::note_push_texts(tree, &mut cx.events);
+    events::note_timed_steps(tree, &mut cx.events);
     let zones = names.zones.into_iter().flatten();
     let mut model = Model {
         stores: Vec::new(),
@@ -164,7 +164,12 @@ pub(crate) fn read(tree: &Node, file_stem: &str, cx: &mut Reader<'_>) -> Option<
         orders,
         workloads,
         faults,
-        options: cx.options.clone(),
+        variables: cx.variables.clone(),
+        fallback_calls: cx.fallback_calls.clone(),
+        written: crate::Written {
+            sources: None,
+            events: std::mem::take(&mut cx.events),
+        },
     };
     if cx.problems.is_empty() {
         endless_calls::check(&model, tree, cx);
@@ -173,7 +178,7 @@ pub(crate) fn read(tree: &Node, file_stem: &str, cx: &mut Reader<'_>) -> Option<
         queues::prefetch_for_later_workers(&mut model, tree);
     }
     // Last, because changes may add distributions, calls and tables.
-    model.options.fallback_calls = std::mem::take(&mut cx.options.fallback_calls);
+    model.fallback_calls = std::mem::take(&mut cx.fallback_calls);
     model.policy_spans = std::mem::take(&mut cx.policy_spans);
     let tables = std::mem::take(&mut cx.tables);
     let stores = names.stores.map_or_else(Vec::new, |stores| stores.entries);

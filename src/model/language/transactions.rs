@@ -1,15 +1,15 @@
 //! The `transaction` step: its participants, and the keys that each protocol takes.
 
+use crate::RecoveryJob;
 use crate::language::names::Names;
 use crate::language::quantity::{Count, Number, PositiveDuration};
 use crate::language::reader::{List, Nullable, OptionalKey, Reader, ShortOrMap, Spanned};
-use crate::language::shape::{choice, record};
+use crate::language::shape::{choice, record, words};
 use crate::syntax::problem::Span;
 use crate::types::{
-    Distribution, OnConflict, Participant, PolicyId, StepOptions, Target, Transaction,
-    TransactionKeys, TransactionProtocol,
+    Distribution, OnConflict, Participant, PolicyId, Target, Transaction, TransactionKeys,
+    TransactionProtocol,
 };
-use crate::{RecoveryJob, TransactionOptions};
 use clock::Duration;
 
 const DEFAULT_TIMEOUT: Duration = Duration::from_secs(1);
@@ -49,7 +49,7 @@ record! {
         optional keys: LockedKeys,
         /// What a participant does when another transaction holds a key; `wait` if there is a `lock_timeout`.
         #[role(Tuning)]
-        optional on_conflict: ConflictMode = "abort",
+        optional on_conflict: OnConflict = "abort",
         /// How long a participant waits for its keys before the transaction aborts; only `prepare_timeout` limits the
         /// wait when absent.
         #[role(Tuning)]
@@ -113,16 +113,15 @@ choice! {
     }
 }
 
-choice! {
+words! {
     /// What a participant does when another transaction holds a key.
-    #[derive(Clone, Copy, PartialEq, Eq)]
-    "an `on_conflict` mode": ConflictMode {
+    "an `on_conflict` mode": OnConflict {
         /// Votes to abort at once.
-        "abort" => Abort,
+        "abort" => Self::Abort,
         /// Waits for the key, first come, first served; timeouts end a deadlock.
-        "wait" => Wait,
+        "wait" => Self::Wait,
         /// Waits as for a row in PostgreSQL: any waiter may be next, and `lock_timeout` starts again with each holder.
-        "race" => Race,
+        "race" => Self::Race,
     }
 }
 
@@ -199,12 +198,6 @@ pub(crate) fn resolve(
         None => DEFAULT_TIMEOUT,
     };
     let conflict_mode = conflict_mode(&shape, prepare_timeout, cx);
-    let transaction = Some(options(&shape, protocol.value, conflict_mode, names, cx));
-    cx.step_options.push(StepOptions {
-        undo_attempts: shape.undo_attempts.plain(),
-        transaction,
-        ..StepOptions::default()
-    });
     let coordinator = match &shape.coordinator {
         None => Some(None),
         Some(service) => names.service(service, cx).map(Some),
@@ -221,14 +214,21 @@ pub(crate) fn resolve(
     let reserved_for = shape.reserved_for.as_ref();
     Some(Transaction {
         protocol: match protocol.value {
-            CommitProtocol::TwoPhaseCommit | CommitProtocol::Xa => {
-                TransactionProtocol::TwoPhaseCommit {
-                    cooperative: shape.cooperative.is_some_and(|key| key.value),
-                }
-            }
-            CommitProtocol::Saga => TransactionProtocol::Saga,
+            CommitProtocol::TwoPhaseCommit => TransactionProtocol::TwoPhaseCommit {
+                cooperative: shape.cooperative.is_some_and(|key| key.value),
+            },
+            CommitProtocol::Xa => TransactionProtocol::Xa {
+                recovery: shape.recovery.map(|job| RecoveryJob {
+                    every: job.every.0,
+                    older_than: *job.older_than,
+                }),
+            },
+            CommitProtocol::Saga => TransactionProtocol::Saga {
+                undo_attempts: shape.undo_attempts.plain(),
+            },
             CommitProtocol::Tcc => TransactionProtocol::Tcc {
                 reserved_for: reserved_for.map_or(Duration::from_secs(10), |key| key.0),
+                has_fence: shape.fence.is_none_or(|key| key.value),
             },
         },
         participants,
@@ -239,58 +239,22 @@ pub(crate) fn resolve(
         keys: shape
             .keys
             .map_or(TransactionKeys::OfRequest, |keys| keys.resolve()),
-        on_conflict: match conflict_mode {
-            ConflictMode::Abort => OnConflict::Abort,
-            ConflictMode::Wait | ConflictMode::Race => OnConflict::Wait,
-        },
+        on_conflict: conflict_mode,
         lock_timeout: shape.lock_timeout.plain(),
     })
 }
 
-fn options(
-    shape: &TransactionShape,
-    protocol: CommitProtocol,
-    conflict_mode: ConflictMode,
-    names: &Names,
-    cx: &mut Reader<'_>,
-) -> TransactionOptions {
-    let is_xa = protocol == CommitProtocol::Xa;
-    let parts = shape.participants.0.iter().map(|part| match part {
-        ParticipantKey::Short(_) => None,
-        ParticipantKey::Map(part) => Some(part),
-    });
-    TransactionOptions {
-        is_xa,
-        lacks_fence: shape.fence.is_some_and(|key| !key.value),
-        has_row_locks: conflict_mode == ConflictMode::Race,
-        recovery: shape
-            .recovery
-            .as_ref()
-            .filter(|_| is_xa)
-            .map(|job| RecoveryJob {
-                every: job.every.0,
-                older_than: *job.older_than,
-            }),
-        keys: Vec::from_iter(
-            parts
-                .clone()
-                .map(|part| Some(part?.keys.as_ref()?.resolve())),
-        ),
-        policies: Vec::from_iter(parts.map(|part| step_policy(part?.policy.as_ref()?, names, cx))),
-    }
-}
-
 /// `limit` is the `prepare_timeout`.
-fn conflict_mode(shape: &TransactionShape, limit: Duration, cx: &mut Reader<'_>) -> ConflictMode {
-    let of_preset = shape.preset.as_ref().map(|_| ConflictMode::Race);
+fn conflict_mode(shape: &TransactionShape, limit: Duration, cx: &mut Reader<'_>) -> OnConflict {
+    let of_preset = shape.preset.as_ref().map(|_| OnConflict::Race);
     let mode = shape.on_conflict.map(|key| key.value).or(of_preset);
     let Some(timeout) = &shape.lock_timeout else {
-        return mode.unwrap_or(ConflictMode::Abort);
+        return mode.unwrap_or(OnConflict::Abort);
     };
     if let Some(abort) = shape
         .on_conflict
         .as_ref()
-        .filter(|key| key.value == ConflictMode::Abort)
+        .filter(|key| key.value == OnConflict::Abort)
     {
         cx.problem(
             timeout.span,
@@ -306,7 +270,7 @@ fn conflict_mode(shape: &TransactionShape, limit: Duration, cx: &mut Reader<'_>)
         )
         .help("raise `prepare_timeout`, which includes the wait for keys");
     }
-    mode.unwrap_or(ConflictMode::Wait)
+    mode.unwrap_or(OnConflict::Wait)
 }
 
 /// The policy of a participant.
@@ -356,10 +320,11 @@ fn check_protocol(
 }
 
 fn participant(part: ParticipantKey, names: &Names, cx: &mut Reader<'_>) -> Option<Participant> {
-    let (word, undo, confirm) = match part {
-        ParticipantKey::Short(work) => (work, None, None),
-        ParticipantKey::Map(part) => (part.work, part.undo, part.confirm),
+    let (word, undo, confirm, keys, policy) = match part {
+        ParticipantKey::Short(work) => (work, None, None, None, None),
+        ParticipantKey::Map(part) => (part.work, part.undo, part.confirm, part.keys, part.policy),
     };
+    let policy = policy.and_then(|name| step_policy(&name, names, cx));
     let work_span = word.span;
     let work = names.target(&word, cx);
     // `None` where it could not be read.
@@ -384,5 +349,7 @@ fn participant(part: ParticipantKey, names: &Names, cx: &mut Reader<'_>) -> Opti
         work: work?,
         undo: undo?,
         confirm: confirm?,
+        keys: keys.map(|keys| keys.resolve()),
+        policy,
     })
 }

@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 /// share is reached, and so always one.
 pub(super) fn never_ejects(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     for service in &graph.model.services {
-        let Some(ejection) = &service.outlier_ejection else {
+        let Some(ejection) = &service.balancing.outlier_ejection else {
             continue;
         };
         let instances = service.max_instances();
@@ -34,8 +34,9 @@ pub(super) fn never_ejects(graph: &Graph<'_>, out: &mut Warnings<'_>) {
 /// Warns of failover between zones that nothing triggers.
 pub(super) fn never_fails_over(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     for service in &graph.model.services {
-        let never = service.discovery == Discovery::Static && service.outlier_ejection.is_none();
-        if service.priority.is_some() && never {
+        let never =
+            service.discovery == Discovery::Static && service.balancing.outlier_ejection.is_none();
+        if service.balancing.priority.is_some() && never {
             let name = &service.name;
             let message = format!(
                 "callers of `{name}` never leave their zone by themselves, since they do not notice failing instances"
@@ -52,7 +53,7 @@ pub(super) fn few_connections(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     for (number, service) in model.services.iter().enumerate() {
         // Brokers deliver messages without these connections.
         let mut consumers = model.queues.iter().flat_map(|queue| &queue.consumers);
-        let Some(config) = &service.connections else {
+        let Some(config) = &service.balancing.connections else {
             continue;
         };
         if service.standby.is_some() || consumers.any(|consumer| consumer.service == number) {
@@ -90,7 +91,7 @@ pub(super) fn only_the_primary(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     for service in &graph.model.services {
         let path = format!("services.{}.balancer", service.name);
         if service.standby.is_some()
-            && service.connections.is_none()
+            && service.balancing.connections.is_none()
             && out.sources.value(&path).is_some()
         {
             let message = format!(

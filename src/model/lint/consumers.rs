@@ -23,7 +23,7 @@ pub(super) fn settings_for_callers(graph: &Graph<'_>, out: &mut Warnings<'_>) {
                 .into_iter()
                 .filter(is_written),
         );
-        if service.abandoned != Abandoned::Serve {
+        if service.server.abandoned != Abandoned::Serve {
             keys.push("abandoned");
         }
         // Discovery only acts once something goes wrong, so an imported model may keep it.
@@ -85,7 +85,7 @@ fn aims_between(fault: &FaultKind, producer: ServiceId, consumer: ServiceId) -> 
                     && other.is_none_or(|place| service(&place) == Some(producer))
             })
         }
-        FaultKind::Partition { groups } => {
+        FaultKind::Partition { groups, .. } => {
             let group_of = |wanted| {
                 let mut groups = groups.iter();
                 groups.position(|group| group.iter().any(|place| service(place) == Some(wanted)))

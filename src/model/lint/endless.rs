@@ -16,7 +16,7 @@ const MAX_REPEATS: f64 = 1e9;
 /// Warns of the cycles that the reader accepts, because a run of them can finish.
 pub(super) fn work(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     let model = graph.model;
-    if model.queues.is_empty() && model.options.fallback_calls.is_empty() {
+    if model.queues.is_empty() && model.fallback_calls.is_empty() {
         return;
     }
     for cycle in cycles(model, Followed::Fallbacks) {

@@ -278,12 +278,12 @@ pub(super) fn demand(graph: &Graph<'_>, answers: &Answers, endpoint: usize) -> U
     let all_workers = f64::from(service.workers);
     // A blocking handler holds its worker until it answers, an async one only while it computes. With shared
     // cores, that time depends on the number of requests.
-    let workers = match (node.blocking, service.scheduling) {
+    let workers = match (node.blocking, service.server.scheduling) {
         (true, _) => share(answer.held, all_workers),
         (false, Scheduling::Fcfs) => share(service.least_work(answer.work), all_workers),
         (false, Scheduling::ProcessorSharing { .. }) => 0.0,
     };
-    let cores = match service.scheduling {
+    let cores = match service.server.scheduling {
         Scheduling::Fcfs => 0.0,
         Scheduling::ProcessorSharing { cores } => share(answer.work, cores),
     };

@@ -76,7 +76,7 @@ impl HotKey {
 
 fn hashes(service: &Service) -> bool {
     matches!(
-        service.balancer,
+        service.balancing.balancer,
         BalancerConfig::ConsistentHash { .. } | BalancerConfig::Maglev { .. }
     )
 }

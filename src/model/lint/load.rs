@@ -52,7 +52,7 @@ pub(super) fn check(
         let blocking = service.threading == Threading::Blocking;
         let (work, held) = (mean(|answer| answer.work), mean(|answer| answer.held));
         let workers = f64::from(service.workers);
-        let (time, slots, place) = match service.scheduling {
+        let (time, slots, place) = match service.server.scheduling {
             Scheduling::ProcessorSharing { cores } if share.cores > share.workers => {
                 let share = graph.model.cpu_share(number);
                 (work * share, (cores * share * 1e6).round() / 1e6, "core")
@@ -67,7 +67,7 @@ pub(super) fn check(
                 (1, n) | (n, 1) => format!("one of its {n} {place}s"),
                 (instances, n) => format!("one of its {instances} × {n} {place}s"),
             };
-            let waits = if service.batching.is_some() {
+            let waits = if service.server.batching.is_some() {
                 ", in full batches"
             } else if time > work * (1.0 + 1e-9) {
                 ", including waits"
@@ -110,7 +110,7 @@ pub(super) fn check(
             ""
         };
         let lowering = [
-            (service.contention.is_some(), "`contention`"),
+            (service.server.contention.is_some(), "`contention`"),
             (model.is_drained(number), "`drained`"),
         ];
         let lowering = lowering.iter().find(|it| it.0).map(|it| it.1);
@@ -169,9 +169,9 @@ fn behind_caches(graph: &Graph<'_>) -> Vec<bool> {
 fn remedy(service: &Service, load: f64, hot: f64, place: &str, has_partitions: bool) -> String {
     let why_not = if service.has_leader() {
         Some("more instances do not help, as the leader does the work")
-    } else if service.connections.is_some() {
+    } else if service.balancing.connections.is_some() {
         Some("more instances help only if callers open `connections` to them")
-    } else if matches!(service.balancer, BalancerConfig::Weighted { .. }) {
+    } else if matches!(service.balancing.balancer, BalancerConfig::Weighted { .. }) {
         Some("more instances help only as far as the weights of the balancer let them")
     } else if has_partitions {
         Some("either helps only with enough `partitions`")
@@ -202,7 +202,7 @@ pub(super) fn beyond_quota(
 ) {
     for (number, service) in graph.model.services.iter().enumerate() {
         let (Some(quota), Scheduling::ProcessorSharing { cores }) =
-            (service.quota, service.scheduling)
+            (service.server.quota, service.server.scheduling)
         else {
             continue;
         };
@@ -229,7 +229,7 @@ pub(super) fn beyond_quota(
 /// Warns of workers that slow each other down so much that fewer would do more.
 pub(super) fn past_the_peak(graph: &Graph<'_>, answers: &Answers, out: &mut Warnings<'_>) {
     for (number, service) in graph.model.services.iter().enumerate() {
-        let Some(contention) = service.contention else {
+        let Some(contention) = service.server.contention else {
             continue;
         };
         let peak = contention.peak();

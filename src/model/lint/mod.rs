@@ -117,7 +117,7 @@ pub fn is_about_preset(warning: &Diagnostic) -> bool {
 
 fn of_graph(loaded: &Loaded, graph: &Graph<'_>) -> Vec<Diagnostic> {
     let mut warnings = Warnings::new(&loaded.sources);
-    let refuses = |at| graph.model.service_options(at).refuse.is_some();
+    let refuses = |at: usize| graph.model.services[at].admission.refuse.is_some();
     warnings.has_refusals = (0..graph.model.services.len()).any(refuses);
     let answers = Answers::new(graph);
     let flow = Flow::new(graph, &answers);

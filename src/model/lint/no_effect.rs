@@ -89,7 +89,8 @@ pub(super) fn priorities(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     let model = graph.model;
     let looks = |service: &Service| {
         let sheds = |layer: &AdmissionLayer| matches!(layer, AdmissionLayer::PriorityShedding(_));
-        service.discipline == Discipline::Priority || service.admission.layers.iter().any(sheds)
+        service.server.discipline == Discipline::Priority
+            || service.admission.layers.iter().any(sheds)
     };
     let mut services = model
         .services
@@ -179,9 +180,9 @@ pub(super) fn slow_services(graph: &Graph<'_>, out: &mut Warnings<'_>) {
         let name = &model.services[service].name;
         let is_hardly_slowed =
             |version| !model.shares_cores(service) && mostly_waits(version, factor);
-        let message = if graph.versions(service).all(only_waits) {
+        let message = if graph.model.versions(service).all(only_waits) {
             format!("`{name}` only waits, so this has no effect: `slow` changes `compute`")
-        } else if graph.versions(service).all(is_hardly_slowed) {
+        } else if graph.model.versions(service).all(is_hardly_slowed) {
             let percent = 100.0 * NEGLIGIBLE;
             format!(
                 "`{name}` mostly waits, so this changes its time by less than {percent:.0} %: `slow` changes `compute`"
@@ -202,7 +203,7 @@ fn mostly_waits(service: &Service, factor: f64) -> bool {
             .iter()
             .map(|endpoint| own_times(&endpoint.steps)),
     );
-    (service.scheduling, service.threading) == (Scheduling::Fcfs, Threading::Blocking)
+    (service.server.scheduling, service.threading) == (Scheduling::Fcfs, Threading::Blocking)
         && times.iter().any(|[_, wait]| *wait > 0.0)
         && (times.iter()).all(|[work, wait]| work * factor.max(1.0) <= NEGLIGIBLE * wait)
 }
@@ -212,8 +213,19 @@ fn own_times(steps: &[Step]) -> [f64; 2] {
     let sum = |[work, wait]: [f64; 2], more: [f64; 2]| [work + more[0], wait + more[1]];
     let times = steps.iter().map(|step| match step {
         Step::Compute(time) => [time.typical_ns(), 0.0],
-        Step::Wait(time) => [0.0, time.typical_ns()],
-        Step::Hold { steps, .. } => own_times(steps),
+        Step::Wait(time) | Step::Pause(time) => [0.0, time.typical_ns()],
+        Step::Hold { steps, .. } | Step::Try { steps, .. } => own_times(steps),
+        Step::If {
+            then, otherwise, ..
+        } => sum(own_times(then), own_times(otherwise)).map(|time| time / 2.0),
+        Step::Per { step, .. } => {
+            let share = if matches!(**step, Step::Repeat { .. }) {
+                0.5
+            } else {
+                1.0
+            };
+            own_times(std::slice::from_ref(step)).map(|time| time * share)
+        }
         Step::Repeat { times, steps } => own_times(steps).map(|time| time * f64::from(*times)),
         Step::Choose(ways) => {
             let all: f64 = ways.iter().map(|(weight, _)| weight).sum();
@@ -234,6 +246,6 @@ fn own_times(steps: &[Step]) -> [f64; 2] {
 }
 
 fn only_waits(service: &Service) -> bool {
-    service.has_step(|step| matches!(step, Step::Wait(_)))
+    service.has_step(|step| matches!(step, Step::Wait(_) | Step::Pause(_)))
         && !service.has_step(|step| matches!(step, Step::Compute(_)))
 }

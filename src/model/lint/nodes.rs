@@ -46,7 +46,7 @@ pub(super) fn unshared_cores(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     let model = graph.model;
     let mut nodes = BTreeMap::<_, f64>::new();
     for (service, places) in model.services.iter().zip(model.places()) {
-        let Some(stated) = service.quota.and_then(|quota| quota.node_cores) else {
+        let Some(stated) = service.server.quota.and_then(|quota| quota.node_cores) else {
             continue;
         };
         for node in places

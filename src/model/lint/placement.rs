@@ -27,10 +27,13 @@ pub(super) fn check(graph: &Graph<'_>, out: &mut Warnings<'_>) {
 
 fn takes_a_zone(fault: &FaultKind) -> bool {
     match fault {
-        FaultKind::Crash { place, .. } | FaultKind::Pause { place } => {
+        FaultKind::Crash { place, .. }
+        | FaultKind::Stop { place, .. }
+        | FaultKind::Drain { place }
+        | FaultKind::Pause { place } => {
             matches!(place, Place::Zone(_))
         }
-        FaultKind::Partition { groups } => {
+        FaultKind::Partition { groups, .. } => {
             let mut places = groups.iter().flatten();
             places.any(|place| matches!(place, Place::Zone(_)))
         }

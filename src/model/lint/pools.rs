@@ -11,10 +11,8 @@ use crate::types::{Service, Step, Threading};
 pub(super) fn check(graph: &Graph<'_>, answers: &Answers, flow: &Flow, out: &mut Warnings<'_>) {
     for (number, service) in graph.model.services.iter().enumerate() {
         let model = graph.model;
-        if model.service_options(number).connections.is_some()
-            && !model
-                .pools()
-                .any(|(at, pool)| model.pool_options(at, pool).to == Some(number))
+        if model.services[number].server.connection_rules.is_some()
+            && !model.pools().any(|(_, pool)| pool.to == Some(number))
         {
             let name = &service.name;
             let message = format!("no pool leads to `{name}`, so its `connections` have no effect");
@@ -29,6 +27,7 @@ pub(super) fn check(graph: &Graph<'_>, answers: &Answers, flow: &Flow, out: &mut
         for (pool, shape) in service.pools.iter().enumerate() {
             let path = format!("services.{}.pools.{}", service.name, shape.name);
             let held = graph
+                .model
                 .versions(number)
                 .map(|it| holds(it, pool))
                 .max()
@@ -58,7 +57,7 @@ pub(super) fn check(graph: &Graph<'_>, answers: &Answers, flow: &Flow, out: &mut
                 );
                 out.warn(&rules::HOLDS_TWICE, &path, message, None);
             }
-            let is_shared = model.pool_options(number, shape).is_shared;
+            let is_shared = shape.is_shared;
             let who = if is_shared {
                 "the service"
             } else {
@@ -93,14 +92,14 @@ pub(super) fn in_use(
     let used = graph.endpoints_of(id).map(|endpoint| {
         flow.rates[endpoint] * answers.held_connections(graph, endpoint)[pool] / 1e9
     });
-    let is_shared = graph.model.pool_options(id, &service.pools[pool]).is_shared;
+    let is_shared = service.pools[pool].is_shared;
     used.sum::<f64>() / f64::from(if is_shared { 1 } else { service.max_serving() })
 }
 
 /// How many connections of a pool a request holds inside of each other, at most.
 pub(super) fn holds(service: &Service, pool: usize) -> u32 {
     let endpoints = service.endpoints.iter().map(|it| &it.steps);
-    let startup = service.startup_steps.iter().map(|it| &it.steps);
+    let startup = service.lifecycle.startup_steps.iter().map(|it| &it.steps);
     let depths = endpoints.chain(startup).map(|steps| depth(steps, pool));
     depths.max().unwrap_or(0)
 }

@@ -4,7 +4,7 @@ use super::answer::Answers;
 use super::graph::Graph;
 use super::warnings::Warnings;
 use crate::types::{CrashMode, FaultKind, Model, Place, PolicyId, ServiceId, Target};
-use crate::{call_sites, error_outcome, layers_in, timeline};
+use crate::{call_sites, layers_in, timeline};
 use policy::Outcome;
 use policy::config::{LayerConfig, PolicyConfig};
 use serde_json::Value as Json;
@@ -118,10 +118,16 @@ fn calls_by_policy(model: &Model) -> BTreeMap<PolicyId, Vec<Call>> {
 /// The services that lose a process while its machine still responds.
 fn crashing_services(model: &Model) -> BTreeSet<ServiceId> {
     let hit = model.faults.iter().flat_map(|fault| match fault.kind {
+        FaultKind::Stop {
+            place: Place::Instance(service, Place::LEADER),
+            ..
+        } => vec![service],
         FaultKind::Crash {
             place,
             mode: CrashMode::Refuse,
-        } => model
+        }
+        | FaultKind::Stop { place, .. }
+        | FaultKind::Drain { place } => model
             .instances_at(place)
             .into_iter()
             .map(|(service, ..)| service)
@@ -129,6 +135,7 @@ fn crashing_services(model: &Model) -> BTreeSet<ServiceId> {
         FaultKind::CrashLeader {
             service,
             mode: CrashMode::Refuse,
+            ..
         } => vec![service],
         _ => Vec::new(),
     });
@@ -137,9 +144,8 @@ fn crashing_services(model: &Model) -> BTreeSet<ServiceId> {
 
 /// Whether an `errors` fault gives the requests of a service this outcome.
 fn fails_with(model: &Model, service: ServiceId, outcome: Outcome) -> bool {
-    model.faults.iter().enumerate().any(|(number, fault)| {
-        matches!(fault.kind, FaultKind::Errors { place, .. } if instances_of(model, service, place) > 0)
-            && error_outcome(model, number) == outcome
+    model.faults.iter().any(|fault| {
+matches!(fault.kind, FaultKind::Errors { place, outcome: own, .. } if own == outcome && instances_of(model, service, place) > 0)
     })
 }
 
@@ -147,7 +153,8 @@ fn fails_with(model: &Model, service: ServiceId, outcome: Outcome) -> bool {
 fn goes_down(model: &Model, service: ServiceId) -> bool {
     let all = model.services[service].instances as usize;
     model.faults.iter().any(|fault| {
-        matches!(fault.kind, FaultKind::Crash { place, .. } if instances_of(model, service, place) >= all)
+        let place = fault.kind.place().filter(|_| fault.kind.takes_down());
+        place.is_some_and(|place| instances_of(model, service, place) >= all)
     })
 }
 
@@ -234,7 +241,9 @@ fn shared_breaker(callee: &str) -> (String, &'static str) {
 /// A run does not repeat this one, since no model can say that the mesh has turned locality off.
 pub(super) fn istio_across_zones(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     let services = graph.model.services.iter().enumerate();
-    for (id, service) in services.filter(|(_, service)| service.outlier_ejection.is_some()) {
+    for (id, service) in
+        services.filter(|(_, service)| service.balancing.outlier_ejection.is_some())
+    {
         let path = format!("services.{}", service.name);
         let keys = out.sources.json(&path).unwrap_or_default();
         let is_istio = [&keys, &keys["balancer"]]

@@ -7,8 +7,8 @@ use super::graph::Graph;
 use super::hot_keys::{self, HotKey};
 use super::rules;
 use super::warnings::Warnings;
+use crate::Acks;
 use crate::types::{ScaleMetric, Sharing, Threading};
-use crate::{Acks, queue_settings};
 use clock::Duration;
 
 pub(super) fn check(
@@ -21,10 +21,10 @@ pub(super) fn check(
     let slo = &graph.model.slo.queues;
     for (number, queue) in graph.model.queues.iter().enumerate() {
         let path = format!("queues.{}", queue.name);
-        let settings = queue_settings(graph.model, queue);
+
         if let Some(broker) = queue.broker.map(|broker| &graph.model.services[broker])
             && broker.instances > 1
-            && (settings.is_kafka || settings.acks == Acks::Majority)
+            && (queue.is_kafka || queue.acks == Acks::Majority)
             && out
                 .sources
                 .json(&format!("{path}.replicas"))
@@ -95,7 +95,7 @@ pub(super) fn check(
                     None,
                 );
             }
-            let threads = settings.poll_loop.concurrency.map_or(u32::MAX, |each| {
+            let threads = queue.poll_loop.concurrency.map_or(u32::MAX, |each| {
                 each.saturating_mul(service.max_instances())
             });
             let (at_once, remedy) = match queue.sharing {
@@ -165,7 +165,7 @@ pub(super) fn scaled_by_backlog(graph: &Graph<'_>, out: &mut Warnings<'_>) {
         let path = format!("services.{}.autoscale", service.name);
         // This is no error, since searches raise `min` and leave the other keys.
         let has_zero_keys =
-            autoscale.idle != autoscale.cooldown || graph.model.zero_interval(number).is_some();
+            autoscale.idle != autoscale.cooldown || autoscale.zero_interval.is_some();
         if autoscale.min > 0 && has_zero_keys {
             let message = format!(
                 "`{}` never scales to zero, so `idle` and `poll_every` have no effect",

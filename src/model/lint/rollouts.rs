@@ -3,7 +3,6 @@
 use super::graph::Graph;
 use super::rules;
 use super::warnings::Warnings;
-use crate::types::reconciler::{deployment_options, reconciler_settings};
 use crate::types::timeline::{EventId, timeline};
 use clock::Instant;
 
@@ -14,7 +13,7 @@ pub(super) fn late_rollbacks(graph: &Graph<'_>, out: &mut Warnings<'_>) {
         let EventId::Deployment(number) = event.id else {
             continue;
         };
-        let Some(after) = deployment_options(model, number).rollback_after else {
+        let Some(after) = model.deployments[number].rollback_after else {
             continue;
         };
         let (own, mut later) = (
@@ -44,7 +43,7 @@ pub(super) fn late_rollbacks(graph: &Graph<'_>, out: &mut Warnings<'_>) {
 /// Warns of budgets that allow no eviction, and of tolerations where instances cannot move.
 pub(super) fn check(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     for (id, service) in graph.model.services.iter().enumerate() {
-        let (settings, name) = (reconciler_settings(graph.model, id), &service.name);
+        let (settings, name) = (graph.model.services[id].lifecycle.reconciler, &service.name);
         let instances = service.instances;
         if (settings.budget).is_some_and(|budget| budget.min_ready(instances) >= instances) {
             let message = format!(

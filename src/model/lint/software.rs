@@ -3,7 +3,7 @@
 
 use super::warnings::Warnings;
 use crate::types::{Model, Target};
-use crate::{Action, balancer_options, has_action, mean_time_ns};
+use crate::{Step, mean_time_ns};
 use clock::Duration;
 
 /// gRPC's servers permit a ping this seldom by default, and close the connection at the fourth in a row that is earlier.
@@ -60,7 +60,7 @@ fn stopping_consumers(model: &Model, out: &mut Warnings<'_>) {
         let is_cut_short = |consumer: &&Target| {
             let service = &model.services[consumer.service];
             let rounds = (f64::from(queue.prefetch) / f64::from(service.workers)).ceil();
-            service.shutdown.grace > SPRING_SHUTDOWN
+            service.lifecycle.shutdown.grace > SPRING_SHUTDOWN
                 && rounds * mean_s(model, **consumer) > SPRING_SHUTDOWN.as_secs_f64()
                 && model
                     .deployments
@@ -81,7 +81,8 @@ fn stopping_consumers(model: &Model, out: &mut Warnings<'_>) {
 
 fn too_many_pings(model: &Model, out: &mut Warnings<'_>) {
     for (service, it) in model.services.iter().enumerate() {
-        let keepalive = balancer_options(model, service)
+        let keepalive = model.services[service]
+            .balancing
             .grpc()
             .and_then(|channel| channel.keepalive);
         let Some(keepalive) = keepalive.filter(|it| it.time < PERMITTED_PINGS) else {
@@ -114,25 +115,19 @@ fn too_many_pings(model: &Model, out: &mut Warnings<'_>) {
 }
 
 fn global_locks(model: &Model, out: &mut Warnings<'_>) {
-    let holds_too_long = |step: &Action<'_>| {
-        let Action::Transaction {
-            transaction,
-            options,
-        } = step
-        else {
+    let holds_too_long = |step: &Step| {
+        let Step::Transaction(transaction) = step else {
             return false;
         };
         let later = transaction.participants.iter().skip(1);
-        options
-            .transaction
-            .as_ref()
-            .is_some_and(|it| it.is_xa && it.has_row_locks)
+        matches!(transaction.protocol, crate::TransactionProtocol::Xa { .. })
+            && transaction.on_conflict == crate::OnConflict::Race
             && transaction.prepare_timeout == SEATA_TIMEOUT
             && transaction.lock_timeout.is_none()
             && later.map(|it| mean_s(model, it.work)).sum::<f64>() > SEATA_LOCK_WAIT.as_secs_f64()
     };
     for (id, service) in model.services.iter().enumerate() {
-        if has_action(model, id, holds_too_long) {
+        if model.has_step(id, holds_too_long) {
             let message = format!(
                 "if the transaction of `{}` is Seata's, it aborts on a hot row, as the work after its first update \
                  outlasts the lock wait of 300 ms; in the model it waits",

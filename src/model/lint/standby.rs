@@ -3,14 +3,14 @@
 use super::graph::Graph;
 use super::rules;
 use super::warnings::Warnings;
+use crate::FailoverAgent;
 use crate::types::timeline::fault_events;
 use crate::types::{FaultKind, Model, Place, ServiceId};
-use crate::{FailoverAgent, failover_agent, failover_voters};
 
 pub(super) fn partitions(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     let model = graph.model;
     for (fault, event) in fault_events(model) {
-        let FaultKind::Partition { groups } = &fault.kind else {
+        let FaultKind::Partition { groups, .. } = &fault.kind else {
             continue;
         };
         let path = format!("{}.partition", event.path);
@@ -19,13 +19,13 @@ pub(super) fn partitions(graph: &Graph<'_>, out: &mut Warnings<'_>) {
                 continue;
             }
             let (name, count) = (&service.name, service.instances);
-            if failover_agent(model, id).is_none() {
+            if model.services[id].failover_agent().is_none() {
                 let message = format!(
                     "this causes no failover of `{name}`: `protocol: standby` does not say who notices a primary \
                      that is cut off"
                 );
                 out.warn(&rules::PARTITION_WITHOUT_FAILOVER, &path, message, None);
-            } else if let Some(FailoverAgent::Consul(lock)) = failover_agent(model, id) {
+            } else if let Some(FailoverAgent::Consul(lock)) = model.services[id].failover_agent() {
                 if lock.datacenter.servers.is_none() {
                     let message = format!(
                         "this causes no failover of `{name}`: the model does not say where Consul's servers are"
@@ -33,7 +33,7 @@ pub(super) fn partitions(graph: &Graph<'_>, out: &mut Warnings<'_>) {
                     let help = "name them with `servers`".to_owned();
                     out.warn(&rules::PARTITION_WITHOUT_FAILOVER, &path, message, help);
                 }
-            } else if count.is_multiple_of(2) && failover_voters(model, id).is_none() {
+            } else if count.is_multiple_of(2) && model.services[id].failover_voters().is_none() {
                 let message = format!(
                     "whether `{name}` fails over depends on where its voters are; the one that breaks a tie is \
                      assumed to be beside `{name}-{count}`"

@@ -38,7 +38,10 @@ pub(super) fn cycle(graph: &Graph<'_>, out: &mut Warnings<'_>) {
 /// starts may allow others to.
 fn startable(graph: &Graph<'_>) -> Vec<bool> {
     let services = &graph.model.services;
-    let mut starts: Vec<bool> = services.iter().map(|s| s.startup_steps.is_none()).collect();
+    let mut starts: Vec<bool> = services
+        .iter()
+        .map(|s| s.lifecycle.startup_steps.is_none())
+        .collect();
     let mut answers = vec![false; graph.endpoints.len()];
     let mut changed = starts.contains(&false);
     while std::mem::take(&mut changed) {
@@ -46,7 +49,7 @@ fn startable(graph: &Graph<'_>) -> Vec<bool> {
             let Target { service, endpoint } = graph.endpoints[at].target;
             let shape = &services[service];
             let prepares = |start: &StartupSteps| succeeds(graph, &start.steps, &answers);
-            starts[service] |= shape.startup_steps.as_ref().is_some_and(prepares);
+            starts[service] |= shape.lifecycle.startup_steps.as_ref().is_some_and(prepares);
             let steps = &shape.endpoints[endpoint].steps;
             if !answers[at] && starts[service] && succeeds(graph, steps, &answers) {
                 answers[at] = true;
@@ -65,6 +68,7 @@ fn succeeds(graph: &Graph<'_>, steps: &[Step], answers: &[bool]) -> bool {
             target,
             policy,
             optional,
+            ..
         } => {
             *optional
                 || answers[graph.endpoint(*target)]

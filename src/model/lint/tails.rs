@@ -1,8 +1,8 @@
 //! How long slow requests take on an idle system, roughly. The quantiles of steps are added, which errs on the long side.
 
 use super::graph::Graph;
+use crate::Step;
 use crate::types::Distribution;
-use crate::{Action, actions};
 use policy::config::LayerConfig;
 
 /// A high quantile.
@@ -70,14 +70,14 @@ impl Tail {
         for &endpoint in &graph.order {
             times[endpoint] = self.of_steps(
                 graph,
-                &actions(graph.model, graph.endpoints[endpoint].target),
+                graph.model.steps(graph.endpoints[endpoint].target),
                 &times,
             );
         }
         times
     }
 
-    fn of_steps(self, graph: &Graph<'_>, steps: &[Action<'_>], callees: &[f64]) -> f64 {
+    fn of_steps(self, graph: &Graph<'_>, steps: &[Step], callees: &[f64]) -> f64 {
         let times = steps.iter().map(|step| {
             let mut inner = Vec::from_iter(
                 step.inner()
@@ -85,8 +85,8 @@ impl Tail {
                     .map(|steps| self.of_steps(graph, steps, callees)),
             );
             match step {
-                Action::Compute(time) | Action::Wait(time) | Action::Pause(time) => self.of(time),
-                Action::Call { target, policy, .. } => {
+                Step::Compute(time) | Step::Wait(time) | Step::Pause(time) => self.of(time),
+                Step::Call { target, policy, .. } => {
                     let layers = graph.model.layers(*policy).iter();
                     layers.fold(
                         callees[graph.endpoint(*target)],
@@ -96,23 +96,23 @@ impl Tail {
                         },
                     )
                 }
-                Action::Transaction { transaction, .. } => transaction
+                Step::Transaction(transaction) => transaction
                     .participants
                     .iter()
                     .map(|part| callees[graph.endpoint(part.work)])
                     .sum(),
                 // Only a run shows the values of variables.
-                Action::If { .. } => inner[0].min(inner[1]),
-                Action::Repeat { times, .. } => f64::from(*times) * inner[0],
-                Action::Try { timeout, .. } => inner[0].min(timeout.as_nanos() as f64),
-                Action::Choose(alternatives) => self.among(
+                Step::If { .. } => inner[0].min(inner[1]),
+                Step::Repeat { times, .. } => f64::from(*times) * inner[0],
+                Step::Try { timeout, .. } => inner[0].min(timeout.as_nanos() as f64),
+                Step::Choose(alternatives) => self.among(
                     alternatives
                         .iter()
                         .map(|(weight, _)| *weight)
                         .zip(inner)
                         .collect(),
                 ),
-                Action::Parallel { require, .. } => {
+                Step::Parallel { require, .. } => {
                     inner.sort_by(f64::total_cmp);
                     inner[*require as usize - 1]
                 }

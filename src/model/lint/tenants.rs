@@ -10,8 +10,8 @@ pub(super) fn check(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     let mut keeps_apart = Vec::new();
     for service in &model.services {
         let path = |key: &str| format!("services.{}.{key}", service.name);
-        keeps_apart.extend(service.is_fair.then(|| path("queue.discipline")));
-        if let Some(size) = service.shard_size {
+        keeps_apart.extend(service.server.is_fair.then(|| path("queue.discipline")));
+        if let Some(size) = service.balancing.shard_size {
             let (path, all) = (path("balancer.shuffle_shard"), service.max_instances());
             if size >= all {
                 let message = format!(
@@ -21,7 +21,8 @@ pub(super) fn check(graph: &Graph<'_>, out: &mut Warnings<'_>) {
             }
             keeps_apart.push(path);
         }
-        if service.batching.is_some() && !service.has_step(|step| matches!(step, Step::Compute(_)))
+        if service.server.batching.is_some()
+            && !service.has_step(|step| matches!(step, Step::Compute(_)))
         {
             let message = "no step is done in batches: `batching` applies to `compute`";
             out.warn(&rules::NOTHING_TO_BATCH, &path("batching"), message, None);

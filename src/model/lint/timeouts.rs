@@ -96,7 +96,7 @@ pub(super) fn caller_gives_up_first(graph: &Graph<'_>, out: &mut Warnings<'_>) {
         let callee = &graph.model.services[graph.service_of(site)];
         // With `cancel` or a deadline, the callee stops when its caller gives up.
         if longest > limit.ns
-            && callee.abandoned != Abandoned::Cancel
+            && callee.server.abandoned != Abandoned::Cancel
             && !gets_deadline[site.target]
         {
             found.push(index);

@@ -3,8 +3,8 @@
 use super::graph::Graph;
 use super::rules;
 use super::warnings::Warnings;
-use crate::TransactionOptions;
-use crate::types::actions::{Action, actions};
+
+use crate::types::Step;
 use crate::types::calls::{CallKind, CallSite, Caller, sites_of};
 use crate::types::{Model, Transaction, TransactionKeys, TransactionProtocol};
 use policy::config::{HedgeDelay, LayerConfig};
@@ -13,7 +13,11 @@ pub(super) fn check(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     let model = graph.model;
     for handler in &graph.endpoints {
         let mut steps = Vec::new();
-        collect(model, &actions(model, handler.target), &mut steps);
+        Step::walk(model.steps(handler.target), &mut |step| {
+            if let Step::Transaction(transaction) = step {
+                steps.push(TransactionStep::new(model, transaction));
+            }
+        });
         if steps.is_empty() {
             continue;
         }
@@ -40,40 +44,21 @@ struct TransactionStep {
     locks: Vec<bool>,
 }
 
-/// Adds the transactions among these steps, in the order of their call sites.
-fn collect(model: &Model, steps: &[Action<'_>], found: &mut Vec<TransactionStep>) {
-    for step in steps {
-        if let Action::Transaction {
-            transaction,
-            options,
-        } = step
-        {
-            let options = options.transaction.clone().unwrap_or_default();
-            found.push(TransactionStep::new(model, transaction, &options));
-        }
-        for inner in step.inner() {
-            collect(model, inner, found);
-        }
-    }
-}
-
 impl TransactionStep {
-    fn new(model: &Model, transaction: &Transaction, options: &TransactionOptions) -> Self {
+    fn new(model: &Model, transaction: &Transaction) -> Self {
         let all_lock = transaction.keys != TransactionKeys::OfRequest
             || model
                 .workloads
                 .iter()
                 .any(|workload| workload.keys.is_some());
-        let has_keys = |part| options.keys.get(part).is_some_and(Option::is_some);
-        let parts = 0..transaction.participants.len();
+        let parts = transaction.participants.iter();
         Self {
-            is_xa: options.is_xa,
-            is_parallel: !options.is_xa
-                && matches!(
-                    transaction.protocol,
-                    TransactionProtocol::TwoPhaseCommit { .. }
-                ),
-            locks: parts.map(|part| all_lock || has_keys(part)).collect(),
+            is_xa: matches!(transaction.protocol, TransactionProtocol::Xa { .. }),
+            is_parallel: matches!(
+                transaction.protocol,
+                TransactionProtocol::TwoPhaseCommit { .. }
+            ),
+            locks: parts.map(|part| all_lock || part.keys.is_some()).collect(),
         }
     }
 

@@ -22,7 +22,7 @@ pub(super) fn check(graph: &Graph<'_>, out: &mut Warnings<'_>) {
         at_start.map(|call| graph.endpoint(call.target)).collect(),
         &mut seen,
     );
-    let fallbacks = graph.model.options.fallback_calls.iter();
+    let fallbacks = graph.model.fallback_calls.iter();
     graph.spread(
         fallbacks.map(|call| graph.endpoint(call.target)).collect(),
         &mut seen,
@@ -75,13 +75,11 @@ fn probed(graph: &Graph<'_>) -> Vec<usize> {
             Discovery::HealthCheck(check) => check.endpoint,
             _ => None,
         };
-        let of_liveness = shape.liveness.and_then(|probe| probe.endpoint);
-        let jobs = graph
-            .model
-            .service_options(service)
+        let of_liveness = shape.lifecycle.liveness.and_then(|probe| probe.endpoint);
+        let jobs = graph.model.services[service]
             .periodic
             .iter()
-            .map(|(endpoint, _)| *endpoint);
+            .map(|job| job.endpoint);
         let endpoints = of_discovery.into_iter().chain(of_liveness).chain(jobs);
         endpoints.map(move |endpoint| Target { service, endpoint })
     });

@@ -3,10 +3,8 @@
 use super::graph::Graph;
 use super::rules;
 use super::warnings::Warnings;
-use crate::types::actions::{Action, has_action};
+use crate::types::Step;
 use crate::types::calls::call_sites;
-use crate::types::queue_settings::queue_settings;
-use crate::types::reconciler::deployment_options;
 use crate::types::timeline::{EventId, fault_events, timeline};
 use crate::types::{Deployment, Model, Place, RollbackMode, Strategy};
 use clock::{Duration, Instant};
@@ -40,14 +38,12 @@ pub(super) fn replaced_instances(graph: &Graph<'_>, out: &mut Warnings<'_>) {
         let deployments = model
             .deployments
             .iter()
-            .enumerate()
-            .filter(|(_, own)| own.service == service);
+            .filter(|own| own.service == service);
         // A second deployment uses the first numbers again.
-        let begun = deployments.filter(|(_, own)| event.end.is_none_or(|end| own.at < end));
-        if let [(position, deployment)] = Vec::from_iter(begun)[..]
-            && let options = deployment_options(model, position)
-            && options.rollback_after.is_none()
-            && !options.is_never_ready
+        let begun = deployments.filter(|own| event.end.is_none_or(|end| own.at < end));
+        if let [deployment] = Vec::from_iter(begun)[..]
+            && deployment.rollback_after.is_none()
+            && !deployment.is_never_ready
             && number < model.services[service].instances
             && renumbered_within(model, deployment).is_some_and(|time| deployment.at + time < start)
         {
@@ -67,12 +63,12 @@ fn renumbered_within(model: &Model, deployment: &Deployment) -> Option<Duration>
         return None;
     }
     let mut consumers = model.queues.iter().flat_map(|queue| &queue.consumers);
-    let startup = Duration::from_nanos_f64(service.startup.typical_ns());
+    let startup = Duration::from_nanos_f64(service.lifecycle.startup.typical_ns());
     match deployment.strategy {
         Strategy::RollingUpdate { min_ready, .. } => {
             let each = startup.saturating_add(min_ready);
             let all = each.saturating_mul(service.instances.into());
-            Some(all.saturating_add(service.shutdown.pre_stop))
+            Some(all.saturating_add(service.lifecycle.shutdown.pre_stop))
         }
         // The old set goes on consuming.
         Strategy::BlueGreen if !consumers.any(|it| it.service == deployment.service) => {
@@ -134,7 +130,7 @@ pub(super) fn replays(graph: &Graph<'_>, out: &mut Warnings<'_>) {
         };
         let queues = rollback.iter().flat_map(|it| &it.replay);
         for queue in queues.map(|queue| &model.queues[*queue]) {
-            if queue_settings(model, queue).deletes_acknowledged {
+            if queue.deletes_acknowledged {
                 let message = format!(
                     "`{}` deletes a message at its acknowledgement, so the rollback replays none of them",
                     queue.name
@@ -158,7 +154,7 @@ pub(super) fn corrupt_without_writes(graph: &Graph<'_>, out: &mut Warnings<'_>) 
             format!("{}.change.corrupt", event.path),
         );
         if out.sources.value(&path).is_some()
-            && !has_action(model, service, |step| matches!(step, Action::Write { .. }))
+            && !model.has_step(service, |step| matches!(step, Step::Write { .. }))
         {
             let name = &model.services[service].name;
             let message = format!("`{name}` has no `write` step, so this has no effect");

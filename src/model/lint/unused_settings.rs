@@ -5,9 +5,9 @@ use super::graph::Graph;
 use super::layers::{rate_limit, retry};
 use super::rules;
 use super::warnings::Warnings;
-use crate::types::actions::{Action, actions, has_action};
+use crate::types::CacheContent;
+use crate::types::Step;
 use crate::types::calls::{Caller, call_sites};
-use crate::types::{CacheContent, Step};
 use policy::config::{AdmissionLayer, HedgeDelay, LayerConfig, Span};
 use policy::{Outcome, OutcomeSet};
 use std::collections::BTreeSet;
@@ -52,11 +52,11 @@ fn unused_policies(graph: &Graph<'_>, out: &mut Warnings<'_>) {
 /// Warns of `invalidate` at services whose caches have no entries.
 fn nothing_to_invalidate(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     let model = graph.model;
-    let invalidates = |step: &Action<'_>| matches!(step, Action::Invalidate { .. });
-    let has_entries = |step: &Action<'_>| matches!(step, Action::Cache { cache, .. } if !matches!(cache.content, CacheContent::HitRatio { .. }));
+    let invalidates = |step: &Step| matches!(step, Step::Invalidate { .. });
+    let has_entries = |step: &Step| matches!(step, Step::Cache(cache) if !matches!(cache.content, CacheContent::HitRatio { .. }));
     for target in graph.endpoints.iter().map(|handler| handler.target) {
-        if Action::any(&actions(model, target), &invalidates)
-            && !has_action(model, target.service, has_entries)
+        if Step::any(model.steps(target), &invalidates)
+            && !model.has_step(target.service, has_entries)
         {
             let name = &model.services[target.service].name;
             let message =
@@ -182,7 +182,9 @@ fn limits_without_keys(graph: &Graph<'_>, out: &mut Warnings<'_>) {
 fn without_optional_calls(graph: &Graph<'_>, at: usize, out: &mut Warnings<'_>) {
     let service = &graph.model.services[at];
     let is_optional = |step: &Step| matches!(step, Step::Call { optional: true, .. });
-    if service.degrade.is_some() && !graph.versions(at).any(|it| it.has_step(is_optional)) {
+    if service.admission.degrade.is_some()
+        && !graph.model.versions(at).any(|it| it.has_step(is_optional))
+    {
         let path = format!("services.{}.degrade", service.name);
         let message = format!("`{}` has no optional calls to skip", service.name);
         out.warn(&rules::NOTHING_OPTIONAL, &path, message, None);

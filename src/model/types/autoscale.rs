@@ -1,6 +1,6 @@
 //! Autoscaling.
 
-use super::{Distribution, Model, QueueId, Service, ServiceId, Threading};
+use super::{Distribution, QueueId, Service, Threading};
 use clock::Duration;
 use policy::config::Discipline;
 
@@ -15,6 +15,8 @@ pub struct Autoscale {
     pub starts_at_zero: bool,
     /// If `min` is 0: the time without requests and messages after which all instances stop.
     pub idle: Duration,
+    /// The time between two checks whether it scales to or from zero; `None`: each evaluation checks that.
+    pub zero_interval: Option<Duration>,
     /// The nodes for added instances; `None`: there is always room.
     pub nodes: Option<Nodes>,
     /// The one that needs the most instances decides. Without any, only pushes change the number.
@@ -32,18 +34,6 @@ pub struct Autoscale {
     pub tolerance_down: f64,
 }
 
-impl Model {
-    /// The time between two checks whether a service scales to or from zero; `None`: each evaluation checks it.
-    pub fn zero_interval(&self, service: ServiceId) -> Option<Duration> {
-        self.options.zero_polls.get(&service).copied()
-    }
-
-    /// Whether the autoscaler of a service leaves out those messages of a queue that are at consumers.
-    pub fn counts_only_waiting(&self, service: ServiceId, queue: QueueId) -> bool {
-        self.options.only_waiting.contains(&(service, queue))
-    }
-}
-
 impl Service {
     /// Whether it scales from zero by its requests in flight, as on Knative.
     pub fn is_serverless(&self) -> bool {
@@ -57,12 +47,13 @@ impl Service {
     /// instance. `None` if its settings say something else about where requests wait.
     pub fn request_slots(&self) -> Option<u32> {
         let has_plain_queue = self.queue_capacity.is_none()
-            && self.discipline == Discipline::Fifo
-            && !self.is_fair
+            && self.server.discipline == Discipline::Fifo
+            && !self.server.is_fair
             && self.admission.layers.is_empty()
-            && self.pacing.is_empty()
-            && self.degrade.is_none();
-        let takes_any_instance = self.connections.is_none() && self.shard_size.is_none();
+            && self.admission.pacing.is_empty()
+            && self.admission.degrade.is_none();
+        let takes_any_instance =
+            self.balancing.connections.is_none() && self.balancing.shard_size.is_none();
         let holds_workers = self.threading == Threading::Blocking;
         (self.is_serverless() && has_plain_queue && takes_any_instance && holds_workers)
             .then_some(self.workers)
@@ -85,6 +76,8 @@ pub struct ScaleTarget {
     pub metric: ScaleMetric,
     /// A ratio, or a number per instance; above 0.
     pub target: f64,
+    /// For a backlog: whether the messages that are at consumers are left out.
+    pub counts_only_waiting: bool,
 }
 
 /// The metric of an autoscaler.

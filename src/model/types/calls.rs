@@ -1,6 +1,6 @@
 //! Who calls whom: the one list of the places from which a request can reach an endpoint.
 
-use super::actions::{Action, handler_actions, version, versions};
+use super::Step;
 use super::{
     Loaded, Model, Participant, Policy, PolicyId, QueueId, ServiceId, Target, Transaction,
     TransactionProtocol,
@@ -141,7 +141,7 @@ pub fn calls_behind(model: &Model, callers: impl IntoIterator<Item = Caller>) ->
     let (mut open, mut seen, mut sites) = (Vec::from_iter(callers), BTreeSet::new(), Vec::new());
     while let Some(caller) = open.pop() {
         if seen.insert(caller) {
-            let all = caller.service().map(|id| versions(model, id).collect());
+            let all = caller.service().map(|id| revisions_of(model, id).collect());
             for revision in all.unwrap_or(vec![None]) {
                 let own = sites_of(model, None, caller, revision);
                 open.extend(own.iter().map(|site| Caller::Endpoint(site.target)));
@@ -150,6 +150,12 @@ pub fn calls_behind(model: &Model, callers: impl IntoIterator<Item = Caller>) ->
         }
     }
     sites
+}
+
+/// `None` for a service as it is written, and then the indices of its revisions.
+fn revisions_of(model: &Model, service: ServiceId) -> impl Iterator<Item = Option<usize>> {
+    let own = (0..model.revisions.len()).filter(move |at| model.revisions[*at].service == service);
+    [None].into_iter().chain(own.map(Some))
 }
 
 /// The consumer groups of a queue whose messages can reach one of these services, with a bit for each group.
@@ -176,8 +182,8 @@ pub fn participant_calls(
     let caller = transaction.coordinator.filter(|_| !is_own);
     let mut targets = vec![part.work];
     match transaction.protocol {
-        TransactionProtocol::TwoPhaseCommit { .. } => {}
-        TransactionProtocol::Saga => targets.extend(part.undo),
+        TransactionProtocol::TwoPhaseCommit { .. } | TransactionProtocol::Xa { .. } => {}
+        TransactionProtocol::Saga { .. } => targets.extend(part.undo),
         TransactionProtocol::Tcc { .. } => {
             targets.extend(part.undo.into_iter().chain(part.confirm))
         }
@@ -217,17 +223,19 @@ pub(crate) fn sites_of(
         sites: Vec::new(),
     };
     let path = caller.path(model);
-    let (service, handler) = match caller {
+    let version = |service: ServiceId| {
+        revision.map_or(&model.services[service], |at| &model.revisions[at].settings)
+    };
+    let steps = match caller {
         Caller::Workload(number) => {
             let workload = &model.workloads[number];
             walk.call(&path, workload.target, workload.policy, false);
             return walk.sites;
         }
-        Caller::Endpoint(target) => (target.service, target.endpoint),
-        Caller::Startup(service) => (service, model.services[service].endpoints.len()),
+        Caller::Endpoint(target) => &version(target.service).endpoints[target.endpoint].steps,
+        Caller::Startup(service) => version(service).steps_at_startup(),
     };
-    let (settings, options) = version(model, service, revision);
-    walk.steps(&handler_actions(settings, options, handler), &path);
+    walk.steps(steps, &path);
     walk.sites
 }
 
@@ -264,35 +272,31 @@ impl Walk<'_> {
         }
     }
 
-    fn steps(&mut self, steps: &[Action<'_>], path: &str) {
+    fn steps(&mut self, steps: &[Step], path: &str) {
         for (index, step) in steps.iter().enumerate() {
             self.step(step, &format!("{path}.{index}"));
         }
     }
 
-    fn step(&mut self, step: &Action<'_>, path: &str) {
+    fn step(&mut self, step: &Step, path: &str) {
         match *step {
-            Action::Call {
+            Step::Call {
                 target,
                 policy,
                 optional,
                 ..
             } => self.call(path, target, policy, optional),
-            Action::Transaction {
-                transaction,
-                ref options,
-            } => {
-                let options = options.transaction.as_ref();
+            Step::Transaction(ref transaction) => {
                 for (index, part) in transaction.participants.iter().enumerate() {
                     let path = format!("{path}.transaction.participants.{index}");
-                    let policy = options.and_then(|options| *options.policies.get(index)?);
-                    self.add(&path, CallKind::Participant, part.work).policy = policy;
+
+                    self.add(&path, CallKind::Participant, part.work).policy = part.policy;
                     for target in part.undo.into_iter().chain(part.confirm) {
                         self.add(&path, CallKind::Completion, target);
                     }
                 }
             }
-            Action::Publish(first) => {
+            Step::Publish(first) => {
                 let (mut next, mut seen) = (Some(CallKind::Delivery(first)), BTreeSet::new());
                 while let Some(kind) = next
                     && let Some(id) = kind.queue().filter(|id| seen.insert(*id))
@@ -315,26 +319,26 @@ impl Walk<'_> {
         }
     }
 
-    /// The key of one list of [`Action::inner`]; `None` for `per` and `to_all`, which are written in the step that they wrap.
-    fn inner_key(&self, step: &Action<'_>, index: usize, path: &str) -> Option<String> {
+    /// The key of one list of [`Step::inner`]; `None` for `per` and `to_all`, which are written in the step that they wrap.
+    fn inner_key(&self, step: &Step, index: usize, path: &str) -> Option<String> {
         let has_equal_branches =
             |sources: &Sources| sources.value(&format!("{path}.parallel.times")).is_some();
         Some(match step {
-            Action::Parallel { branches, .. } => match branches[index][..] {
+            Step::Parallel { branches, .. } => match branches[index][..] {
                 [
-                    Action::Call {
+                    Step::Call {
                         instance: Some(_), ..
                     },
                 ] => return None,
                 _ if self.sources.is_some_and(has_equal_branches) => "parallel.steps".to_owned(),
                 _ => format!("parallel.{index}"),
             },
-            Action::Choose(_) => format!("choose.{index}.steps"),
-            Action::Repeat { .. } => "repeat.steps".to_owned(),
-            Action::Cache { .. } => "cache.miss".to_owned(),
-            Action::Hold { .. } => ["steps", "connect"][index].to_owned(),
-            Action::Try { .. } => ["try", "fallback"][index].to_owned(),
-            Action::If { .. } => ["then", "else"][index].to_owned(),
+            Step::Choose(_) => format!("choose.{index}.steps"),
+            Step::Repeat { .. } => "repeat.steps".to_owned(),
+            Step::Cache(_) => "cache.miss".to_owned(),
+            Step::Hold { .. } => ["steps", "connect"][index].to_owned(),
+            Step::Try { .. } => ["try", "fallback"][index].to_owned(),
+            Step::If { .. } => ["then", "else"][index].to_owned(),
             _ => return None,
         })
     }

@@ -20,6 +20,10 @@ pub struct Deployment {
     pub strategy: Strategy,
     /// How a bad version is detected and rolled back.
     pub rollback: Rollback,
+    /// The time from its start until an operator rolls it back.
+    pub rollback_after: Option<Duration>,
+    /// Whether the instances of its version never finish starting.
+    pub is_never_ready: bool,
 }
 
 /// In which order instances get a new version. An instance that is replaced stops as in a shutdown, so that its
@@ -34,6 +38,8 @@ pub enum Strategy {
         batch: u32,
         /// The pause after a batch is ready.
         pause: Duration,
+        /// Whether batches begin with the last instance, and only while all are available.
+        is_ordered: bool,
     },
     /// New instances start beside the old ones, which stop as the new ones are ready: Kubernetes' `RollingUpdate`.
     RollingUpdate {
@@ -50,6 +56,8 @@ pub enum Strategy {
         share: f64,
         /// How long they are watched.
         watch: Duration,
+        /// The share of calls that go to them; `None`: what the balancer gives them.
+        traffic: Option<f64>,
     },
     /// New instances start beside the old ones, and all callers switch when all are ready. The old ones stay until the
     /// new version has proved itself.

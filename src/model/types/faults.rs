@@ -1,8 +1,8 @@
 //! Faults: what goes wrong, when, and its name in results.
 
-use super::reconciler::{Disruption, disruption};
 use super::{Distribution, Model, Part, Place, ServiceId};
 use clock::{Duration, Instant};
+use policy::Outcome;
 use std::collections::BTreeSet;
 
 /// A fault.
@@ -137,6 +137,20 @@ pub enum FaultKind {
         service: ServiceId,
         /// How callers notice.
         mode: CrashMode,
+        /// Whether only its server dies, while the agent of Patroni keeps running.
+        only_server: bool,
+    },
+    /// Instances shut down gracefully; they restart when the fault ends.
+    Stop {
+        /// Where.
+        place: Place,
+        /// Whether they are replaced at once instead, as after `kubectl delete pod`.
+        is_replaced: bool,
+    },
+    /// Nodes take no new instances, and theirs move elsewhere within their disruption budgets.
+    Drain {
+        /// A node or a zone.
+        place: Place,
     },
     /// Instances freeze, keep their requests, and go on when the fault ends.
     Pause {
@@ -165,6 +179,8 @@ pub enum FaultKind {
         place: Place,
         /// 0..=1.
         ratio: f64,
+        /// What their callers get.
+        outcome: Outcome,
     },
     /// Messages take longer in the given direction; without `from` or `to`, from or to anywhere.
     Latency {
@@ -183,11 +199,15 @@ pub enum FaultKind {
         to: Option<Place>,
         /// 0..=1.
         ratio: f64,
+        /// For how long TCP resends them; `None`: they stay lost.
+        tcp_timeout: Option<Duration>,
     },
     /// Messages between groups are lost; places in no group reach all others.
     Partition {
         /// At least two.
         groups: Vec<Vec<Place>>,
+        /// For how long TCP resends the lost messages; `None`: they stay lost.
+        tcp_timeout: Option<Duration>,
     },
     /// A bad configuration is pushed, and reverted when the fault ends.
     Config {
@@ -205,7 +225,35 @@ pub enum FaultKind {
     },
 }
 
+/// What becomes of the instances that a fault shuts down gracefully.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Disruption {
+    /// They stay down while it lasts.
+    Stop,
+    /// They are replaced at once.
+    Delete,
+    /// They are replaced on other nodes, within their disruption budgets.
+    Drain,
+}
+
 impl FaultKind {
+    /// What becomes of the instances, if it shuts them down gracefully.
+    pub fn disruption(&self) -> Option<Disruption> {
+        match self {
+            Self::Stop {
+                is_replaced: false, ..
+            } => Some(Disruption::Stop),
+            Self::Stop { .. } => Some(Disruption::Delete),
+            Self::Drain { .. } => Some(Disruption::Drain),
+            _ => None,
+        }
+    }
+
+    /// Whether it takes instances down, by a crash or by a shutdown.
+    pub fn takes_down(&self) -> bool {
+        matches!(self, Self::Crash { .. } | Self::CrashLeader { .. }) || self.disruption().is_some()
+    }
+
     /// The place that it hits, if there is one; for messages their receiver, or else their sender.
     pub fn place(&self) -> Option<Place> {
         self.clone().place_mut().copied()
@@ -218,7 +266,7 @@ impl FaultKind {
             Self::Latency { from, to, .. } | Self::Loss { from, to, .. } => {
                 Vec::from_iter(from.iter_mut().chain(to))
             }
-            Self::Partition { groups } => Vec::from_iter(groups.iter_mut().flatten()),
+            Self::Partition { groups, .. } => Vec::from_iter(groups.iter_mut().flatten()),
             other => Vec::from_iter(other.place_mut()),
         };
         for place in places {
@@ -240,6 +288,8 @@ impl FaultKind {
     fn place_mut(&mut self) -> Option<&mut Place> {
         match self {
             Self::Crash { place, .. }
+            | Self::Stop { place, .. }
+            | Self::Drain { place }
             | Self::Pause { place }
             | Self::Slow { place, .. }
             | Self::SlowDisk { place, .. }
@@ -257,24 +307,18 @@ impl FaultKind {
 
     /// A short name for results: `payment slow x8`, `node a-1 crash`, `a | b partition`.
     pub fn label(&self, model: &Model) -> String {
-        // Only the model knows which of its crashes are stops and drains.
-        let number = (model.faults.iter()).position(|fault| std::ptr::eq(&fault.kind, self));
-        self.label_as(model, number.and_then(|number| disruption(model, number)))
-    }
-
-    pub(crate) fn label_as(&self, model: &Model, disruption: Option<Disruption>) -> String {
         let name = |place: &Place| place.label(model);
-        let crash = |mode: &CrashMode| match (disruption, mode) {
-            (Some(Disruption::Stop | Disruption::Delete), _) => "stop",
-            (Some(Disruption::Drain), _) => "drain",
-            (None, CrashMode::Refuse) => "crash",
-            (None, CrashMode::Blackhole) => "silent crash",
+        let crash = |mode: &CrashMode| match mode {
+            CrashMode::Refuse => "crash",
+            CrashMode::Blackhole => "silent crash",
         };
         match self {
             FaultKind::Crash { place, mode } => format!("{} {}", name(place), crash(mode)),
-            FaultKind::CrashLeader { service, mode } => {
+            FaultKind::CrashLeader { service, mode, .. } => {
                 format!("{} leader {}", model.services[*service].name, crash(mode))
             }
+            FaultKind::Stop { place, .. } => format!("{} stop", name(place)),
+            FaultKind::Drain { place } => format!("{} drain", name(place)),
             FaultKind::Pause { place } => format!("{} pause", name(place)),
             FaultKind::Slow { place, factor } => format!("{} slow x{factor}", name(place)),
             FaultKind::SlowDisk { place, factor, add } => {
@@ -287,7 +331,7 @@ impl FaultKind {
                 }
                 label
             }
-            FaultKind::Errors { place, ratio } => {
+            FaultKind::Errors { place, ratio, .. } => {
                 format!("{} errors {}", name(place), percent(*ratio))
             }
             FaultKind::Latency { from, to, add } => {
@@ -297,10 +341,12 @@ impl FaultKind {
                     _ => format!("{way} more latency"),
                 }
             }
-            FaultKind::Loss { from, to, ratio } => {
+            FaultKind::Loss {
+                from, to, ratio, ..
+            } => {
                 format!("{} loss {}", way(model, *from, *to), percent(*ratio))
             }
-            FaultKind::Partition { groups } => {
+            FaultKind::Partition { groups, .. } => {
                 let group =
                     |group: &Vec<Place>| group.iter().map(name).collect::<Vec<_>>().join(", ");
                 let groups: Vec<String> = groups.iter().map(group).collect();

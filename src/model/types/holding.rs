@@ -1,27 +1,29 @@
 //! Widens the `hold` steps of a handler to what [`HeldPer`] says.
 
-use super::actions::Action;
-use super::{HoldOptions, ServiceOptions};
+use super::{HoldUsage, Pool, Step};
 
 /// For how long a request keeps a connection of a pool.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub(crate) enum HeldPer {
+pub enum HeldPer {
+    /// For each `hold` step.
     #[default]
     Query,
+    /// From its first `hold` step to its last.
     Transaction,
+    /// For its whole handler, if that has a `hold` step.
     Request,
 }
 
 /// The steps of a handler as they run. Its calls keep their order, but not their positions in the model's text.
-pub fn with_wider_holds<'m>(
-    mut steps: Vec<Action<'m>>,
-    options: &ServiceOptions,
-) -> Vec<Action<'m>> {
-    for (id, pool) in options.pools.iter().enumerate() {
-        let is_special = |step: &Action<'_>| matches!(step, Action::Hold { pool, options, .. } if *pool == id && *options != HoldOptions::default());
+pub fn with_wider_holds(steps: &[Step], pools: &[Pool]) -> Vec<Step> {
+    let mut steps = steps.to_vec();
+    for (id, pool) in pools.iter().enumerate() {
+        let is_special = |step: &Step| {
+            matches!(step, Step::Hold { pool, .. } if *pool == id) && step.is_special_hold()
+        };
         match pool.held_per {
             HeldPer::Query => {}
-            _ if !Action::holds(&steps, id) || Action::any(&steps, &is_special) => {}
+            _ if !Step::holds(&steps, id) || Step::any(&steps, &is_special) => {}
             HeldPer::Transaction => hold_from_first_to_last(&mut steps, id),
             HeldPer::Request => steps = vec![one_hold(steps, id)],
         }
@@ -29,16 +31,16 @@ pub fn with_wider_holds<'m>(
     steps
 }
 
-fn hold_from_first_to_last(steps: &mut Vec<Action<'_>>, pool: usize) {
-    let holds = |step: &Action<'_>| Action::holds(std::slice::from_ref(step), pool);
+fn hold_from_first_to_last(steps: &mut Vec<Step>, pool: usize) {
+    let holds = |step: &Step| Step::holds(std::slice::from_ref(step), pool);
     let (Some(first), Some(last)) = (steps.iter().position(holds), steps.iter().rposition(holds))
     else {
         return;
     };
-    let is_one_hold = matches!(steps[first], Action::Hold { pool: own, .. } if own == pool);
+    let is_one_hold = matches!(steps[first], Step::Hold { pool: own, .. } if own == pool);
     let is_several = matches!(
         steps[first],
-        Action::Repeat { .. } | Action::Parallel { .. } | Action::Per { .. }
+        Step::Repeat { .. } | Step::Parallel { .. } | Step::Per { .. }
     );
     if first < last || is_one_hold || is_several {
         let held = one_hold(steps.drain(first..=last).collect(), pool);
@@ -50,23 +52,23 @@ fn hold_from_first_to_last(steps: &mut Vec<Action<'_>>, pool: usize) {
     }
 }
 
-fn one_hold(mut steps: Vec<Action<'_>>, pool: usize) -> Action<'_> {
+fn one_hold(mut steps: Vec<Step>, pool: usize) -> Step {
     remove_holds(&mut steps, pool);
-    Action::Hold {
+    Step::Hold {
         pool,
-        options: HoldOptions::default(),
+        usage: HoldUsage::default(),
         steps,
         connect: None,
     }
 }
 
-fn remove_holds(steps: &mut Vec<Action<'_>>, id: usize) {
+fn remove_holds(steps: &mut Vec<Step>, id: usize) {
     for mut step in std::mem::take(steps) {
         for inner in lists_within(&mut step) {
             remove_holds(inner, id);
         }
         match step {
-            Action::Hold {
+            Step::Hold {
                 pool, steps: inner, ..
             } if pool == id => steps.extend(inner),
             other => steps.push(other),
@@ -74,25 +76,26 @@ fn remove_holds(steps: &mut Vec<Action<'_>>, id: usize) {
     }
 }
 
-fn lists_within<'a, 'm>(step: &'a mut Action<'m>) -> Vec<&'a mut Vec<Action<'m>>> {
+fn lists_within(step: &mut Step) -> Vec<&mut Vec<Step>> {
     match step {
-        Action::Parallel { branches, .. } => branches.iter_mut().collect(),
-        Action::Choose(alternatives) => alternatives.iter_mut().map(|(_, steps)| steps).collect(),
-        Action::Repeat { steps, .. } | Action::Cache { miss: steps, .. } => vec![steps],
-        Action::Hold {
+        Step::Parallel { branches, .. } => branches.iter_mut().collect(),
+        Step::Choose(alternatives) => alternatives.iter_mut().map(|(_, steps)| steps).collect(),
+        Step::Repeat { steps, .. } => vec![steps],
+        Step::Cache(cache) => vec![&mut cache.miss],
+        Step::Hold {
             steps,
             connect: more,
             ..
         }
-        | Action::Try {
+        | Step::Try {
             steps,
             fallback: more,
             ..
         } => [steps].into_iter().chain(more).collect(),
-        Action::If {
+        Step::If {
             then, otherwise, ..
         } => vec![then, otherwise],
-        Action::Per { step, .. } => lists_within(step),
+        Step::Per { step, .. } => lists_within(step),
         _ => Vec::new(),
     }
 }

@@ -1,7 +1,7 @@
 //! How long an endpoint takes without load, with the calls for which it waits.
 
-use super::actions::{Action, actions};
-use super::{Model, Target, TransactionProtocol};
+use super::Step;
+use super::{Model, Target};
 use clock::Duration;
 use std::collections::BTreeMap;
 
@@ -34,25 +34,25 @@ impl MeanTimes<'_> {
     fn endpoint(&mut self, target: Target, depth: u32) -> f64 {
         if depth <= MAX_DEPTH && !self.known.contains_key(&target) {
             self.known.insert(target, 0.0);
-            let time = self.steps(&actions(self.model, target), depth + 1);
+            let time = self.steps(self.model.steps(target), depth + 1);
             self.known.insert(target, time);
         }
         self.known.get(&target).copied().unwrap_or(0.0)
     }
 
-    fn steps(&mut self, steps: &[Action<'_>], depth: u32) -> f64 {
+    fn steps(&mut self, steps: &[Step], depth: u32) -> f64 {
         steps.iter().map(|step| self.step(step, depth)).sum()
     }
 
-    fn step(&mut self, step: &Action<'_>, depth: u32) -> f64 {
+    fn step(&mut self, step: &Step, depth: u32) -> f64 {
         let mut inner = Vec::from_iter(step.inner().iter().map(|steps| self.steps(steps, depth)));
         match step {
-            Action::Compute(time) | Action::Wait(time) | Action::Pause(time) => time.typical_ns(),
-            Action::Call { target, .. } => self.endpoint(*target, depth),
-            Action::Repeat { times, .. } => f64::from(*times) * inner[0],
-            Action::Try { timeout, .. } => inner[0].min(timeout.as_nanos() as f64),
-            Action::Hold { .. } => inner[0],
-            Action::Choose(alternatives) => {
+            Step::Compute(time) | Step::Wait(time) | Step::Pause(time) => time.typical_ns(),
+            Step::Call { target, .. } => self.endpoint(*target, depth),
+            Step::Repeat { times, .. } => f64::from(*times) * inner[0],
+            Step::Try { timeout, .. } => inner[0].min(timeout.as_nanos() as f64),
+            Step::Hold { .. } => inner[0],
+            Step::Choose(alternatives) => {
                 let weights = alternatives.iter().map(|(weight, _)| weight);
                 let weighted = weights
                     .clone()
@@ -60,21 +60,17 @@ impl MeanTimes<'_> {
                     .map(|(weight, time)| weight * time);
                 weighted.sum::<f64>() / weights.sum::<f64>()
             }
-            Action::Parallel { require, .. } => {
+            Step::Parallel { require, .. } => {
                 inner.sort_by(f64::total_cmp);
                 inner[*require as usize - 1]
             }
-            Action::Transaction {
-                transaction,
-                options,
-            } => {
+            Step::Transaction(transaction) => {
                 let (parts, force) = (
                     transaction.participants.iter(),
                     transaction.force.typical_ns(),
                 );
                 let times = parts.map(|part| self.endpoint(part.work, depth) + force);
-                let is_xa = options.transaction.as_ref().is_some_and(|own| own.is_xa);
-                if is_xa || transaction.protocol == TransactionProtocol::Saga {
+                if transaction.protocol.is_sequential() {
                     times.sum()
                 } else {
                     times.fold(0.0, f64::max) + force

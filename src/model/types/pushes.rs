@@ -12,8 +12,6 @@ const MAX_CONFIGS: usize = 256;
 /// What the pushes of a model have that [`Push`] has no field for.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct PushOptions {
-    /// By push.
-    pub(crate) strategies: Vec<Strategy>,
     /// By configuration: its changes, in order.
     pub(crate) configs: Vec<Vec<u32>>,
     /// By change, from the first: the services that it concerns.
@@ -33,7 +31,11 @@ impl PushPlan {
         let pushes = model.config.iter().flat_map(|centre| &centre.pushes);
         Self {
             pushes: pushes.cloned().collect(),
-            options: model.options.pushes.clone(),
+            options: model
+                .config
+                .as_ref()
+                .map(|it| it.prepared.clone())
+                .unwrap_or_default(),
         }
     }
 
@@ -44,8 +46,7 @@ impl PushPlan {
 
     /// In which stages a push reaches the instances.
     pub fn strategy(&self, push: usize) -> Strategy {
-        let stated = self.options.strategies.get(push);
-        stated.copied().unwrap_or(Strategy::AllAtOnce)
+        self.pushes[push].strategy
     }
 
     /// The changes after the first `made` pushes, without those that are left out. A fault has ended before the next push.

@@ -1,9 +1,14 @@
 //! Message queues.
 
 use super::calls::{Caller, calls_behind};
-use super::{Distribution, Model, QueueId, ServiceId, Target};
+use super::{
+    Acks, BatchingProducer, Distribution, Model, PollLoop, QueueId, Replicas, ServiceId, Target,
+};
 use clock::Duration;
 use std::collections::BTreeSet;
+
+/// What Kafka's record format adds to a small message: its lengths, offset, timestamp and attributes.
+const RECORD_OVERHEAD: u64 = 10;
 
 /// A queue, its consumers and its producers.
 #[derive(Clone, PartialEq, Debug)]
@@ -67,9 +72,40 @@ pub struct MessageQueue {
     /// With competing consumers: its share of the deliveries among the queues with a weight that a service consumes. An
     /// instance then has at most the largest `prefetch` of these in all. 0: only while the others have no message.
     pub weight: Option<u32>,
+    /// Whether a poison message crashes the instance that handles it.
+    pub poison_crashes: bool,
+    /// Whether all deliveries of a message draw the same random values.
+    pub same_draws: bool,
+    /// When its messages are dropped, from the start of the run.
+    pub purge_at: Option<Duration>,
+    /// The time between two polls; `None`: its messages are delivered at once.
+    pub poll_every: Option<Duration>,
+    /// Whether it has `preset: kafka`.
+    pub is_kafka: bool,
+    /// Whether its broker deletes a message at its acknowledgement, so that nothing can be replayed.
+    pub deletes_acknowledged: bool,
+    /// Whether a consumer has to ask for each delivery.
+    pub is_pulled: bool,
+    /// Without `polls`: how long a consumer may be silent before its broker drops it.
+    pub heartbeat_timeout: Duration,
+    /// The bytes of a message's key and value.
+    pub message_size: u64,
+    /// The copies of each partition.
+    pub replicas: Replicas,
+    /// Which replicas must have a message before it is acknowledged.
+    pub acks: Acks,
+    /// `None`: each `publish` step sends and retries its own message.
+    pub batching: Option<BatchingProducer>,
+    /// Only with `polls`.
+    pub poll_loop: PollLoop,
 }
 
 impl MessageQueue {
+    /// The number of messages that fit into so many bytes, at least 1.
+    pub fn messages_in(&self, bytes: u64) -> u64 {
+        (bytes / self.message_size.saturating_add(RECORD_OVERHEAD)).max(1)
+    }
+
     /// Whether a service consumes both queues.
     pub(crate) fn shares_consumers(&self, other: &Self) -> bool {
         let has = |one: &Target| other.consumers.iter().any(|it| it.service == one.service);
@@ -78,21 +114,12 @@ impl MessageQueue {
 }
 
 impl Model {
-    /// The time between two polls of a queue; `None`: its messages are delivered at once.
-    pub fn poll_interval(&self, queue: &MessageQueue) -> Option<Duration> {
-        self.queue_options(queue).poll_every
-    }
-
     /// The most messages per second that the polls of a service take from a queue with a
-    /// [`poll_interval`](Self::poll_interval).
+    /// `poll_every`.
     pub fn poll_limit(&self, queue: &MessageQueue, consumer: ServiceId) -> Option<f64> {
         let brokers = queue.broker.map_or(1, |it| self.services[it].instances);
         let per_instance = if queue.polls {
-            self.queue_options(queue)
-                .settings
-                .poll_loop
-                .concurrency
-                .unwrap_or(1)
+            queue.poll_loop.concurrency.unwrap_or(1)
         } else {
             brokers.min(queue.partitions)
         };
@@ -101,7 +128,7 @@ impl Model {
         if queue.sharing != Sharing::Competing {
             polls = polls.min(queue.partitions.into());
         }
-        Some(polls * f64::from(queue.prefetch) / self.poll_interval(queue)?.as_secs_f64())
+        Some(polls * f64::from(queue.prefetch) / queue.poll_every?.as_secs_f64())
     }
 
     /// By queue: the workloads whose requests can lead to a message in it, in order.

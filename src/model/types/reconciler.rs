@@ -1,14 +1,14 @@
-//! What the reconciler of a service is told, beyond what [`Deployment`](super::Deployment) and [`FaultKind`] can hold.
+//! How the instances of a service are replaced, and what follows from that for their numbers.
 
 use super::registries::infrastructure;
-use super::{FaultKind, Model, Portion, ServiceId, Strategy};
+use super::{Disruption, FaultKind, Model, Portion, ServiceId, Strategy};
 use clock::Duration;
 
 /// How the instances of a service are replaced.
-#[derive(Clone, Copy, PartialEq, Debug)]
+#[derive(Clone, Copy, PartialEq, Debug, Default)]
 pub struct ReconcilerSettings {
     /// For the deployments that name none.
-    pub strategy: Option<(Strategy, StrategyOptions)>,
+    pub strategy: Option<Strategy>,
     /// How long a new instance must be ready before it is available.
     pub min_ready: Duration,
     /// A rollout that makes no progress for this long raises an alarm.
@@ -20,44 +20,16 @@ pub struct ReconcilerSettings {
 }
 
 impl ReconcilerSettings {
-    pub(crate) const NONE: Self = Self {
-        strategy: None,
-        min_ready: Duration::ZERO,
-        progress_deadline: None,
-        budget: None,
-        reschedule_after: None,
-    };
-
     /// Whether its instances start and stop in the order of their numbers, like the pods of a StatefulSet.
     pub fn is_ordered(&self) -> bool {
-        self.strategy.is_some_and(|(_, options)| options.is_ordered)
+        matches!(
+            self.strategy,
+            Some(Strategy::Rolling {
+                is_ordered: true,
+                ..
+            })
+        )
     }
-}
-
-impl Default for ReconcilerSettings {
-    fn default() -> Self {
-        Self::NONE
-    }
-}
-
-/// The further settings of a [`Strategy`].
-#[derive(Clone, Copy, PartialEq, Debug, Default)]
-pub struct StrategyOptions {
-    /// Batches begin with the last instance, and only while all are available.
-    pub is_ordered: bool,
-    /// The share of calls that go to the canaries.
-    pub traffic: Option<f64>,
-}
-
-/// The further settings of a deployment.
-#[derive(Clone, Copy, PartialEq, Debug, Default)]
-pub struct DeploymentOptions {
-    /// Those of its strategy.
-    pub strategy: StrategyOptions,
-    /// The time from its start until an operator rolls it back.
-    pub rollback_after: Option<Duration>,
-    /// Whether the instances of its version never finish starting.
-    pub is_never_ready: bool,
 }
 
 /// Kubernetes' PodDisruptionBudget.
@@ -81,46 +53,11 @@ impl DisruptionBudget {
     }
 }
 
-/// A fault that shuts instances down gracefully. The model stores it as a crash.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Disruption {
-    /// They stay down while it lasts.
-    Stop,
-    /// They are replaced at once.
-    Delete,
-    /// They are replaced on other nodes, within their disruption budgets.
-    Drain,
-}
-
-/// The settings of a service.
-pub fn reconciler_settings(model: &Model, service: ServiceId) -> ReconcilerSettings {
-    model.service_options(service).reconciler
-}
-
-/// The options of the deployment with this number.
-pub fn deployment_options(model: &Model, deployment: usize) -> DeploymentOptions {
-    let options = model.options.deployments.get(deployment);
-    options.copied().unwrap_or_default()
-}
-
-/// What the fault with this number does in place of a crash.
-pub fn disruption(model: &Model, fault: usize) -> Option<Disruption> {
-    model.options.disruptions.get(&fault).copied()
-}
-
-/// The name of a copy of a fault, such as that for one of its clocks.
-pub fn fault_label(model: &Model, kind: &FaultKind, disruption: Option<Disruption>) -> String {
-    kind.label_as(model, disruption)
-}
-
 /// The stops and drains that may hit a service.
 pub fn disruptions_of(model: &Model, service: ServiceId) -> impl Iterator<Item = Disruption> {
-    let all = model.options.disruptions.iter();
-    all.filter_map(move |(&fault, &disruption)| {
-        let hit = match &model.faults.get(fault)?.kind {
-            FaultKind::CrashLeader { service, .. } => Some(*service),
-            kind => kind.place()?.part()?.service,
-        };
+    model.faults.iter().filter_map(move |fault| {
+        let disruption = fault.kind.disruption()?;
+        let hit = fault.kind.place()?.part()?.service;
         let may_be_hit = hit.map_or(!model.is_external(service), |hit| hit == service);
         may_be_hit.then_some(disruption)
     })
@@ -135,8 +72,8 @@ pub fn keeps_identity(model: &Model, service: ServiceId) -> bool {
 pub fn keeps_identity_from(model: &Model, service: ServiceId) -> clock::Instant {
     let always = model.services[service].has_leader()
         || infrastructure(model).any(|used| used == service)
-        || model.service_options(service).is_stateful == Some(true)
-        || reconciler_settings(model, service).is_ordered();
+        || model.services[service].is_stateful == Some(true)
+        || model.services[service].lifecycle.reconciler.is_ordered();
     let own = model.deployments.iter().filter(|it| it.service == service);
     let starts = own
         .filter(|it| it.strategy == Strategy::BlueGreen)
@@ -147,7 +84,12 @@ pub fn keeps_identity_from(model: &Model, service: ServiceId) -> clock::Instant 
 
 /// Whether instances of a service are deployed, scaled, stopped or rescheduled, so that results count the ready ones.
 pub fn is_reconciled(model: &Model, service: ServiceId) -> bool {
-    let is_crash = |fault: &super::Fault| matches!(fault.kind, FaultKind::Crash { .. });
+    let is_crash = |fault: &super::Fault| {
+        matches!(
+            fault.kind,
+            FaultKind::Crash { .. } | FaultKind::Stop { .. } | FaultKind::Drain { .. }
+        )
+    };
     model.services[service].autoscale.is_some()
         || (model.deployments.iter()).any(|deployment| deployment.service == service)
         || disruptions_of(model, service).next().is_some()
@@ -156,34 +98,28 @@ pub fn is_reconciled(model: &Model, service: ServiceId) -> bool {
 
 /// Whether the instances of a version never finish starting.
 pub fn is_never_ready(model: &Model, service: ServiceId, version: u32) -> bool {
-    let mut all = model.deployments.iter().zip(&model.options.deployments);
-    all.any(|(deployment, options)| {
-        (deployment.service, deployment.version) == (service, version) && options.is_never_ready
+    model.deployments.iter().any(|deployment| {
+        (deployment.service, deployment.version) == (service, version) && deployment.is_never_ready
     })
 }
 
 /// The earlier versions of a service that do not differ from this one.
 pub fn equal_versions(model: &Model, service: ServiceId, version: u32) -> Vec<u32> {
     let content = |version: u32| {
-        let mut revisions = model.revisions.iter().enumerate();
-        let found = revisions
-            .find(|(_, own)| (own.service, own.version, own.config) == (service, version, 0));
-        let (settings, policies, options, factors) = match found {
-            Some((number, own)) => (
+        let found = model
+            .revisions
+            .iter()
+            .find(|own| (own.service, own.version, own.config) == (service, version, 0));
+        let (settings, policies, factors) = match found {
+            Some(own) => (
                 &own.settings,
                 &own.policies,
-                model.revision_options(number),
                 [own.slow, own.errors, own.corrupt],
             ),
-            None => (
-                &model.services[service],
-                &model.policies,
-                model.service_options(service),
-                [1.0, 0.0, 0.0],
-            ),
+            None => (&model.services[service], &model.policies, [1.0, 0.0, 0.0]),
         };
         let is_never_ready = is_never_ready(model, service, version);
-        (factors, is_never_ready, settings, policies, options)
+        (factors, is_never_ready, settings, policies)
     };
     let own = content(version);
     Vec::from_iter((0..version).filter(|earlier| content(*earlier) == own))
@@ -204,10 +140,11 @@ pub fn instance_sets(model: &Model, service: ServiceId, until: clock::Instant) -
         .map(|one| one.at);
     // At worst, the new instances start one by one, and the last old one takes all of its grace.
     let lasts = it
+        .lifecycle
         .shutdown
         .grace
         .saturating_add(clock::Duration::from_nanos_f64(
-            it.startup.mean_ns() * f64::from(it.instances),
+            it.lifecycle.startup.mean_ns() * f64::from(it.instances),
         ));
     let overlapping = |first| {
         starts

@@ -1,7 +1,7 @@
-//! The settings of Eureka and Consul that [`Discovery`] has no variant for.
+//! Eureka and Consul, and the services on which others depend without calling them.
 
 use super::{Discovery, Model, ServiceId};
-use crate::{FailoverAgent, failover_agent, failover_voters};
+use crate::FailoverAgent;
 use clock::Duration;
 
 /// The `preset` of a `discovery`.
@@ -68,14 +68,9 @@ pub struct SessionLock {
     pub lock_delay: Duration,
 }
 
-/// The `preset` of the `discovery` of a service.
-pub fn discovery_preset(model: &Model, service: ServiceId) -> Option<DiscoveryPreset> {
-    model.service_options(service).discovery_preset
-}
-
-/// The same if it is Eureka.
+/// The settings of Eureka, if that is the `preset` of the `discovery` of a service.
 pub fn eureka(model: &Model, service: ServiceId) -> Option<Eureka> {
-    match discovery_preset(model, service)? {
+    match model.services[service].discovery_preset? {
         DiscoveryPreset::Eureka(eureka) => Some(eureka),
         DiscoveryPreset::Consul(..) => None,
     }
@@ -92,15 +87,11 @@ pub fn phantom_clients(model: &Model, registry: Option<ServiceId>) -> u32 {
     u32::from(registry.is_none_or(|registry| eureka(model, registry).is_none()))
 }
 
-/// Whether the instances of a service are Consul's servers.
-pub fn is_consul_server(model: &Model, service: ServiceId) -> bool {
-    model.service_options(service).is_consul_server
-}
-
 /// The services on whose instances others depend without a call: registries, brokers and voters.
 pub fn infrastructure(model: &Model) -> impl Iterator<Item = ServiceId> {
     let brokers = model.queues.iter().filter_map(|queue| queue.broker);
-    let voters = (0..model.services.len()).filter_map(|service| failover_voters(model, service));
+    let voters =
+        (0..model.services.len()).filter_map(|service| model.services[service].failover_voters());
     registries(model).chain(brokers).chain(voters)
 }
 
@@ -108,8 +99,8 @@ pub fn infrastructure(model: &Model) -> impl Iterator<Item = ServiceId> {
 fn registries(model: &Model) -> impl Iterator<Item = ServiceId> {
     (0..model.services.len()).flat_map(|service| {
         let used = match (
-            discovery_preset(model, service),
-            failover_agent(model, service),
+            model.services[service].discovery_preset,
+            model.services[service].failover_agent(),
         ) {
             (Some(DiscoveryPreset::Consul(datacenter, _)), _)
             | (_, Some(FailoverAgent::Consul(SessionLock { datacenter, .. }))) => {

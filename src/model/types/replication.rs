@@ -1,6 +1,6 @@
 //! Replication: the instances of a service are replicas of one log, with a leader.
 
-use super::Distribution;
+use super::{Distribution, ServiceId, SessionLock};
 use clock::Duration;
 
 /// How the instances of a service replicate one log. Each instance is the replica with the same number.
@@ -26,6 +26,8 @@ pub struct Replication {
     pub catch_up: Distribution,
     /// How old a read at any replica may be, which each run checks; `None`: it is not checked.
     pub staleness: Option<Duration>,
+    /// Whether the instances are Consul's servers.
+    pub is_consul: bool,
 }
 
 /// A primary with standbys, one of which is promoted from outside when it fails. The first instance is the first
@@ -36,6 +38,12 @@ pub struct Standby {
     pub promotion: Distribution,
     /// By endpoint: whether only the primary can serve it.
     pub writes: Vec<bool>,
+    /// The tool that promotes a standby. `promotion` is then only an estimate.
+    pub agent: Option<FailoverAgent>,
+    /// The service whose instances are the etcd members or the Sentinels of the agent, if the model names one.
+    pub voters: Option<ServiceId>,
+    /// How long an acknowledged write takes to reach the standbys, if the model says.
+    pub lag: Option<Duration>,
 }
 
 /// The protocol that elects a leader and commits writes.
@@ -79,4 +87,27 @@ pub enum Reads {
     Leader,
     /// Any instance, which may miss the latest writes.
     Any,
+}
+
+/// The tool that watches a primary and promotes its standby.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum FailoverAgent {
+    /// An agent beside each server; that of the primary holds a lease.
+    Patroni {
+        /// The length of the lease; above `loop_wait`.
+        ttl: Duration,
+        /// The time between two checks of the server, each of which renews the lease.
+        loop_wait: Duration,
+        /// How long an agent tries to renew the lease before it demotes its server.
+        retry_timeout: Duration,
+        /// How long a crashed primary may take to restart in place.
+        primary_start_timeout: Duration,
+    },
+    /// Redis Sentinels.
+    Sentinel {
+        /// How long a ping may stay unanswered.
+        down_after: Duration,
+    },
+    /// The instances compete for a lock of Consul.
+    Consul(SessionLock),
 }

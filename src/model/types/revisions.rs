@@ -36,6 +36,7 @@ pub struct ConfigCentre {
     pub pushes: Vec<Push>,
     /// The number of configurations, the model's own included.
     pub configs: u32,
+    pub(crate) prepared: super::pushes::PushOptions,
 }
 
 /// How running instances learn of a change of configuration. One that starts has the latest.
@@ -65,6 +66,8 @@ pub struct Push {
     pub label: String,
     /// The index of the fault that pushes it, and reverts it when the fault ends.
     pub fault: Option<usize>,
+    /// In which stages it reaches the instances.
+    pub strategy: super::Strategy,
     /// How a bad change is detected and rolled back; `None`: it is not.
     pub rollback: Option<Rollback>,
 }

@@ -66,8 +66,8 @@ impl Scheduler {
             Needs {
                 requests: amounts(requests.cpu, requests.memory, 0),
                 zones: model.zones_of(number),
-                keeps_zone: service.priority.is_some()
-                    || matches!(service.balancer, BalancerConfig::ZoneAware { .. }),
+                keeps_zone: service.balancing.priority.is_some()
+                    || matches!(service.balancing.balancer, BalancerConfig::ZoneAware { .. }),
             }
         });
         Self {
@@ -184,4 +184,9 @@ impl Scheduler {
     pub fn requested(&self, (zone, node): NodePlace) -> [u64; 2] {
         self.zones[zone].nodes[node as usize].taken
     }
+}
+
+/// Whether the instances of a service stay on a node that is lost: `reschedule: never`.
+pub fn stays_on_node(model: &Model, service: ServiceId) -> bool {
+    model.reschedule(service) == super::Reschedule::Never
 }

@@ -1,6 +1,6 @@
 //! Which services hold data, and which endpoints write: as a model states it, or as its structure shows.
 
-use super::actions::{Action, actions_in_any_version, has_action};
+use super::Step;
 use super::{Model, ServiceId, Target};
 use std::collections::BTreeMap;
 
@@ -20,18 +20,17 @@ pub enum EndpointKind {
 /// Without `stateful`, a replicated service holds data, and one that already runs independent instances does not. A single
 /// instance does if it has a store, a queue, a lock, `connections` or `contention`.
 pub fn is_stateful(model: &Model, id: ServiceId) -> Option<bool> {
-    let (service, options) = (&model.services[id], model.service_options(id));
-    let is_exclusive =
-        |step: &Action<'_>| matches!(step, Action::Hold { options, .. } if options.is_exclusive);
-    if options.is_stateful.is_some() {
-        options.is_stateful
-    } else if service.has_leader() || has_action(model, id, is_exclusive) {
+    let service = &model.services[id];
+    let is_exclusive = |step: &Step| matches!(step, Step::Hold { usage, .. } if usage.is_exclusive);
+    if service.is_stateful.is_some() {
+        service.is_stateful
+    } else if service.has_leader() || model.has_step(id, is_exclusive) {
         Some(true)
     } else if service.max_instances() > 1 {
         Some(false)
     } else {
-        let has_data = service.contention.is_some()
-            || options.connections.is_some()
+        let has_data = service.server.contention.is_some()
+            || service.server.connection_rules.is_some()
             || service.pools.iter().any(|pool| pool.size == 1)
             || model.stores.iter().any(|store| store.owner == id)
             || model.queues.iter().any(|queue| queue.broker == Some(id));
@@ -54,26 +53,27 @@ fn kind_of(
     target: Target,
     known: &mut BTreeMap<Target, Option<EndpointKind>>,
 ) -> Option<EndpointKind> {
-    let mut stated = model.service_options(target.service).endpoint_kinds.iter();
-    if let Some((_, kind)) = stated.find(|(endpoint, _)| *endpoint == target.endpoint) {
-        return Some(*kind);
+    let stated = model.services[target.service].endpoints[target.endpoint].kind;
+    if stated.is_some() {
+        return stated;
     }
     if let Some(kind) = known.get(&target) {
         return *kind;
     }
     known.insert(target, None);
-    let steps = actions_in_any_version(model, target);
-    let (mut open, mut kinds) = (Vec::from_iter(&steps), Vec::new());
+    let (mut open, mut kinds) = (
+        Vec::from_iter(model.steps_in_any_version(target)),
+        Vec::new(),
+    );
     while let Some(step) = open.pop() {
         open.extend(step.inner().into_iter().flatten());
         kinds.push(match step {
-            Action::Read { .. } => Some(EndpointKind::Read),
-            Action::Write { once: true, .. } => Some(EndpointKind::IdempotentWrite),
-            Action::Write { .. }
-            | Action::Replicate(_)
-            | Action::Transaction { .. }
-            | Action::Publish(_) => Some(EndpointKind::Write),
-            Action::Call { target, .. } => kind_of(model, *target, known),
+            Step::Read { .. } => Some(EndpointKind::Read),
+            Step::Write { once: true, .. } => Some(EndpointKind::IdempotentWrite),
+            Step::Write { .. } | Step::Replicate(_) | Step::Transaction(_) | Step::Publish(_) => {
+                Some(EndpointKind::Write)
+            }
+            Step::Call { target, .. } => kind_of(model, *target, known),
             _ => continue,
         });
     }
@@ -91,11 +91,6 @@ fn kind_of(
         .or(of_standby);
     known.insert(target, kind);
     kind
-}
-
-/// What an instance of a service costs, if the model states that.
-pub fn price_of(model: &Model, id: ServiceId) -> Option<f64> {
-    model.service_options(id).price
 }
 
 #[cfg(test)]

@@ -9,7 +9,6 @@ use super::{
 use crate::syntax::set::Set;
 use clock::{Duration, Instant};
 use std::collections::BTreeMap;
-use std::fmt;
 
 /// Something that a model schedules.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -60,8 +59,7 @@ impl EventId {
     }
 }
 
-/// How the events of a model are written. No run depends on it, so it does not tell two models apart, neither in a
-/// comparison nor in the debug output, of which sweeps make their keys.
+/// How the events of a model are written.
 #[derive(Clone, Default)]
 pub(crate) struct WrittenEvents {
     /// By deployment: its position in the file.
@@ -74,18 +72,6 @@ pub(crate) struct WrittenEvents {
     pub(crate) kills: Vec<TimedStep>,
     /// By workload, where the rate changes.
     pub(crate) profiles: BTreeMap<usize, WrittenProfile>,
-}
-
-impl PartialEq for WrittenEvents {
-    fn eq(&self, _: &Self) -> bool {
-        true
-    }
-}
-
-impl fmt::Debug for WrittenEvents {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("WrittenEvents").finish_non_exhaustive()
-    }
 }
 
 #[derive(Clone, Copy)]
@@ -116,7 +102,7 @@ pub(crate) struct WrittenProfile {
 
 /// Every scheduled thing, ordered by its start. Recurring faults come first.
 pub fn timeline(model: &Model) -> Vec<Event> {
-    let written = &model.options.events;
+    let written = &model.written.events;
     let mut events = Vec::from_iter(fault_events(model).map(|(_, event)| event));
     for (number, deployment) in model.deployments.iter().enumerate() {
         let position = written.deployments.get(number).unwrap_or(&number);
@@ -138,7 +124,7 @@ pub fn timeline(model: &Model) -> Vec<Event> {
         events.push(Event::instant(id, Some(step.service), step.at, path));
     }
     for (number, queue) in model.queues.iter().enumerate() {
-        events.extend(model.queue_options(queue).purge_at.map(|at| {
+        events.extend(queue.purge_at.map(|at| {
             let path = format!("queues.{}.purge_at", queue.name);
             Event::instant(EventId::Purge(number), None, Instant::ZERO + at, path)
         }));
@@ -224,7 +210,7 @@ fn of_fault(model: &Model, number: usize, fault: &Fault) -> Event {
     let target = match fault.kind {
         FaultKind::CrashLeader { service, .. } => Some(service),
         FaultKind::Config { .. } => {
-            push.and_then(|push| model.options.events.pushes.get(push)?.target)
+            push.and_then(|push| model.written.events.pushes.get(push)?.target)
         }
         _ => fault.kind.place().and_then(|place| place.part()?.service),
     };
@@ -242,7 +228,7 @@ fn of_fault(model: &Model, number: usize, fault: &Fault) -> Event {
 
 /// `config.pushes` without one push, if that changes the number of a configuration which a `back_to` names.
 fn renumbered_without(model: &Model, removed: usize) -> Option<Set> {
-    let written = &model.options.events;
+    let written = &model.written.events;
     let all = Vec::from_iter(
         pushes(model)
             .map(|(_, push)| push.config)
@@ -286,7 +272,7 @@ fn of_workload(model: &Model, number: usize, workload: &Workload) -> Option<Even
         _ => return None,
     };
     let (first, second, last) = (profile.0.first()?, profile.0.get(1)?, profile.0.last()?);
-    let written = model.options.events.profiles.get(&number);
+    let written = model.written.events.profiles.get(&number);
     let rate = first_rate(
         written.map_or(first, |profile| &profile.first),
         written.and_then(|profile| Some((after_the_run, profile.kept_peak?))),

@@ -1,6 +1,6 @@
 //! Transactions: several services commit or abort together.
 
-use super::{Distribution, ServiceId, Target};
+use super::{Distribution, PolicyId, ServiceId, Target};
 use clock::Duration;
 
 /// A `transaction` step; the handler fails with `aborted` if it aborts.
@@ -35,17 +35,39 @@ pub enum TransactionProtocol {
         /// Whether participants in doubt also ask each other.
         cooperative: bool,
     },
+    /// Two-phase commit that works, prepares and commits at one participant after the other.
+    Xa {
+        /// What ends the transactions that stay prepared.
+        recovery: Option<RecoveryJob>,
+    },
     /// One participant after the other; when one fails, the work before it is undone.
-    Saga,
+    Saga {
+        /// How often the undo of a step may fail before the step is left as it is; `None`: without limit.
+        undo_attempts: Option<u32>,
+    },
     /// All try, then all confirm or cancel.
     Tcc {
         /// How long a participant keeps its reservation without a message; above 0.
         reserved_for: Duration,
+        /// Whether a try that arrives after its cancel is refused. Otherwise it still reserves.
+        has_fence: bool,
     },
 }
 
+impl TransactionProtocol {
+    /// Whether participants prepare, and keep their writes to themselves until they commit.
+    pub fn is_two_phase(self) -> bool {
+        matches!(self, Self::TwoPhaseCommit { .. } | Self::Xa { .. })
+    }
+
+    /// Whether the participants work one after the other.
+    pub fn is_sequential(self) -> bool {
+        matches!(self, Self::Xa { .. } | Self::Saga { .. })
+    }
+}
+
 /// A participant of a transaction.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Participant {
     /// The endpoint that does the work: before the vote, as a saga's step, or as a try. If it fails, the transaction aborts.
     pub work: Target,
@@ -53,6 +75,10 @@ pub struct Participant {
     pub undo: Option<Target>,
     /// The endpoint of the same service that confirms the work after a commit; `None`: a message is enough.
     pub confirm: Option<Target>,
+    /// The keys that it locks; `None`: those of the transaction.
+    pub keys: Option<TransactionKeys>,
+    /// The policy with which its work is called.
+    pub policy: Option<PolicyId>,
 }
 
 /// The keys that a participant locks. All instances of a service share its keys.
@@ -79,4 +105,15 @@ pub enum OnConflict {
     Abort,
     /// Waits for the key, first come, first served; the timeouts of the transaction end a deadlock.
     Wait,
+    /// Waits as for a row in PostgreSQL, where a newcomer may get the key before those that wait.
+    Race,
+}
+
+/// A periodic job that ends prepared transactions from the coordinator's log.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct RecoveryJob {
+    /// The time between two runs; above 0.
+    pub every: Duration,
+    /// It leaves transactions alone that were prepared less long ago.
+    pub older_than: Duration,
 }

@@ -1,8 +1,8 @@
 //! Variables: numbers that steps change, and on which other steps depend.
 
-use super::{Model, ServiceId};
+use super::ServiceId;
 
-/// The position of a variable in [`Model::variables`].
+/// The position of a variable in [`Model::variables`](super::Model::variables).
 pub type VariableId = u32;
 
 /// A named number, such as the rows of a table or the credits of a disk.
@@ -63,12 +63,5 @@ impl Condition {
     /// Whether it holds for this value.
     pub fn holds(&self, value: f64) -> bool {
         self.above < value && value < self.below
-    }
-}
-
-impl Model {
-    /// Its variables, in the order of the file.
-    pub fn variables(&self) -> &[Variable] {
-        &self.options.variables
     }
 }

@@ -76,7 +76,7 @@ struct Group {
 impl Consumers {
     pub(crate) fn of(model: &Model, queue: &MessageQueue) -> Self {
         let brokers = queue.broker.map_or(1, |at| model.services[at].instances);
-        let out = match model::queue_settings(model, queue).poll_loop.concurrency {
+        let out = match queue.poll_loop.concurrency {
             Some(consumers) => consumers.into(),
             None if queue.polls => queue.prefetch.into(),
             None => u64::from(queue.prefetch) * u64::from(brokers),

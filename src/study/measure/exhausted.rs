@@ -114,7 +114,7 @@ impl Finder<'_> {
         let mut judge = |resource, usage: &[Usage]| {
             self.judge(Owner::Service(s), resource, &service.name, usage);
         };
-        let growth = model.service_options(s).worker_growth;
+        let growth = model.services[s].server.worker_growth;
         let of_workers = |used: fn(&ServiceTotals) -> u128| {
             Vec::from_iter(rows_and_serving().map(|(row, serving)| {
                 let up = row.up as f64;
@@ -126,7 +126,7 @@ impl Finder<'_> {
                 )
             }))
         };
-        match service.scheduling {
+        match service.server.scheduling {
             Scheduling::Fcfs => judge(Resource::Workers, &of_workers(|row| row.serving)),
             Scheduling::ProcessorSharing { cores: stated } => {
                 let usable = usable_cores(model, s);
@@ -146,7 +146,7 @@ impl Finder<'_> {
                     }
                 }
                 judge(Resource::Workers, &workers);
-                if service.quota.is_none() && !has_spare_cores {
+                if service.server.quota.is_none() && !has_spare_cores {
                     judge(Resource::Cores, &cores);
                 }
             }

@@ -140,7 +140,7 @@ fn places(model: &Model, event: &Event) -> Vec<Place> {
     let named = match event.id {
         EventId::Fault(number) => match &model.faults[number].kind {
             FaultKind::Surge { workload, .. } => Some(Place::Workload(*workload)),
-            FaultKind::Partition { groups } => return groups.concat(),
+            FaultKind::Partition { groups, .. } => return groups.concat(),
             FaultKind::Latency { from, to, .. } | FaultKind::Loss { from, to, .. } => to.or(*from),
             kind => kind.place(),
         },

@@ -30,8 +30,7 @@ pub(crate) fn message_limit(model: &Model, queue: usize) -> Duration {
             .consumers
             .iter()
             .map(|target| mean_time_ns(model, *target));
-        far_above(handlers.fold(0.0, f64::max))
-            .saturating_add(model.poll_interval(queue).unwrap_or_default())
+        far_above(handlers.fold(0.0, f64::max)).saturating_add(queue.poll_every.unwrap_or_default())
     })
 }
 

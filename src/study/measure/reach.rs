@@ -1,6 +1,6 @@
 //! The endpoints and pools that a request can reach: through calls, queues and transactions, in any version and configuration.
 
-use model::{Action, Caller, actions_in_any_version, calls_behind};
+use model::{Caller, Step, calls_behind};
 use model::{Model, ServiceId, Target};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -25,9 +25,9 @@ impl Reach {
 
     fn of(model: &Model, endpoints: BTreeSet<Target>) -> Self {
         let pools = BTreeSet::from_iter(endpoints.iter().flat_map(|&target| {
-            let steps = actions_in_any_version(model, target);
+            let steps = model.steps_in_any_version(target);
             let all = 0..model.services[target.service].pools.len();
-            let held = all.filter(move |pool| Action::holds(&steps, *pool));
+            let held = all.filter(move |pool| Step::holds(steps.clone(), *pool));
             held.map(move |pool| (target.service, pool))
         }));
         Self { endpoints, pools }

@@ -63,7 +63,10 @@ fn moves(model: &Model, service: usize, lost: &[Place]) -> bool {
     {
         return false;
     }
-    let tolerated = model::reconciler_settings(model, service).reschedule_after;
+    let tolerated = model.services[service]
+        .lifecycle
+        .reconciler
+        .reschedule_after;
     let placed = model.placed();
     placed.places[service].iter().flatten().any(|&own| {
         let size = model.node_size(own.0);
@@ -89,7 +92,9 @@ pub(crate) fn moving(model: &Model, lost: &[Place]) -> Option<Duration> {
                 .map(|(service, ..)| service)
                 .filter(|id| model.needs_room(*id) && !model::stays_on_node(model, *id));
             movable.map(move |id| {
-                let waiting = model::reconciler_settings(model, id)
+                let waiting = model.services[id]
+                    .lifecycle
+                    .reconciler
                     .reschedule_after
                     .unwrap_or(node.reschedule_after);
                 waiting.saturating_add(Duration::from_secs_f64(startup(&model.services[id])))

@@ -29,8 +29,8 @@ pub mod validation;
 pub mod weakest;
 
 use crate::trials::quantity::significant;
+use model::is_stateful;
 use model::{Loaded, Model, Service};
-use model::{is_stateful, price_of};
 
 /// A search ends at this many times the first load, or at the first load divided by the second number. Higher loads
 /// are expensive: each step up takes as long as all steps before it.
@@ -40,10 +40,7 @@ pub(crate) const FURTHEST_DOWN: f64 = 1024.0;
 /// The price of an instance, if the model states one.
 pub(crate) fn price(loaded: &Loaded, service: &Service) -> Option<f64> {
     let mut services = loaded.model.services.iter();
-    price_of(
-        &loaded.model,
-        services.position(|own| own.name == service.name)?,
-    )
+    loaded.model.services[services.position(|own| own.name == service.name)?].price
 }
 
 /// The single instances that an `answer` multiplies, although the `baseline` does not tell whether they hold data.

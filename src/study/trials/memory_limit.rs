@@ -129,14 +129,14 @@ fn records(model: &Model) -> Option<(u64, usize, usize)> {
 
 /// By setting: what a caller keeps for each instance of a service, as measured with 1,000 callers of 2,000 instances.
 fn bytes_per_record(service: &Service) -> impl Iterator<Item = (&'static str, u64)> {
-    let balancer = match service.balancer {
+    let balancer = match service.balancing.balancer {
         BalancerConfig::LeastRequests { .. } => 4,
         BalancerConfig::PeakEwma { .. } => 24,
         // 128 places on a ring.
         BalancerConfig::ConsistentHash { .. } => 128 * 16,
         _ => 0,
     };
-    let ejection = service.outlier_ejection.map_or(0, |_| 32);
+    let ejection = service.balancing.outlier_ejection.map_or(0, |_| 32);
     let discovery = if service.discovery == Discovery::Static {
         0
     } else {

@@ -3,7 +3,7 @@
 use crate::measure::topology::{has_cache, steps};
 use clock::Duration;
 use model::{CacheContent, Discovery, Model, Service, ServiceId, Sharing, Source, Step, Warmup};
-use model::{balancer_cache, has_action, timeline};
+use model::{balancer_cache, timeline};
 use policy::config::LayerConfig;
 
 /// A run is measured for so many times its slowest job, so that most jobs which begin in it also end in it.
@@ -61,7 +61,7 @@ impl Scales {
             liveness: model
                 .services
                 .iter()
-                .filter_map(|service| service.liveness)
+                .filter_map(|service| service.lifecycle.liveness)
                 .map(|probe| probe.interval.as_secs_f64() * f64::from(probe.failures + 1))
                 .fold(0.0, f64::max),
             warming: model.services.iter().map(scaling).fold(warming, f64::max),
@@ -108,10 +108,7 @@ impl Timers {
             queue.broker == Some(id) || queue.consumers.iter().any(|target| target.service == id)
         };
         if model.queues.iter().any(serves) {
-            let polls = model
-                .queues
-                .iter()
-                .filter_map(|queue| model.poll_interval(queue));
+            let polls = model.queues.iter().filter_map(|queue| queue.poll_every);
             reaction = polls
                 .map(Duration::as_secs_f64)
                 .fold(reaction.max(rebalance(model)), f64::max);
@@ -138,7 +135,14 @@ pub(crate) fn slowest_job(model: &Model) -> f64 {
 /// The mean seconds of some steps, without their calls and queueing delays.
 fn self_time(steps: &[Step]) -> f64 {
     let time = |step: &Step| match step {
-        Step::Compute(time) | Step::Wait(time) => time.mean_ns() / 1e9,
+        Step::Compute(time) | Step::Wait(time) | Step::Pause(time) => time.mean_ns() / 1e9,
+        Step::Hold { steps, .. } | Step::Try { steps, .. } => self_time(steps),
+        Step::If {
+            then, otherwise, ..
+        } => (self_time(then) + self_time(otherwise)) / 2.0,
+        Step::Per { step, .. } if matches!(**step, Step::Repeat { .. }) => {
+            self_time(std::slice::from_ref(step)) / 2.0
+        }
         Step::Repeat { times, steps } => f64::from(*times) * self_time(steps),
         Step::Choose(all) => {
             let weighted = all.iter().map(|(weight, steps)| weight * self_time(steps));
@@ -154,24 +158,24 @@ fn self_time(steps: &[Step]) -> f64 {
 fn filling(model: &Model) -> Option<f64> {
     let is_quick = |it: &Service| {
         it.autoscale.is_none()
-            && it.liveness.is_none()
-            && it.memory.is_none()
-            && it.outlier_ejection.is_none()
-            && it.connections.is_none()
+            && it.lifecycle.liveness.is_none()
+            && it.server.memory.is_none()
+            && it.balancing.outlier_ejection.is_none()
+            && it.balancing.connections.is_none()
             && it.standby.is_none()
-            && it.warm_up.is_none()
+            && it.lifecycle.warm_up.is_none()
             && it.admission.layers.is_empty()
     };
     let mut layers = model.policies.iter().flat_map(|it| &it.config.layers);
     let mut sources = model.workloads.iter().map(|it| &it.source);
     let is_slow = |at: usize| {
-        let options = model.service_options(at);
-        options.recycle.is_some()
-            || options.connections.is_some()
-            || options.refuse.is_some()
-            || options.custom_admission.is_some()
-            || !options.periodic.is_empty()
-            || has_action(model, at, |step| step.is_extended())
+        let service = &model.services[at];
+        service.lifecycle.recycle.is_some()
+            || service.balancing.connections.is_some()
+            || service.admission.refuse.is_some()
+            || service.admission.custom.is_some()
+            || !service.periodic.is_empty()
+            || model.has_step(at, may_change_later_requests)
     };
     let is_quick = model.services.iter().all(is_quick)
         && !(0..model.services.len()).any(is_slow)
@@ -186,6 +190,28 @@ fn filling(model: &Model) -> Option<f64> {
             )
         });
     is_quick.then(|| elections(model).max(highest_limit(model)).max(1.0))
+}
+
+/// Whether a step can leave a state behind, or depends on one or on the clock, so that later requests fare differently.
+fn may_change_later_requests(step: &Step) -> bool {
+    step.is_special_hold()
+        || matches!(
+            step,
+            Step::Call {
+                instance: Some(_),
+                ..
+            } | Step::Pause(_)
+                | Step::Try { .. }
+                | Step::If { .. }
+                | Step::Per { .. }
+                | Step::Crash(_)
+                | Step::Allocate(_)
+                | Step::Leak(_)
+                | Step::Invalidate { .. }
+                | Step::Increase(..)
+                | Step::Decrease(..)
+                | Step::Reset(_)
+        )
 }
 
 /// Seconds in which all groups elect their leaders, even after a split vote.
@@ -235,7 +261,7 @@ fn reaction(service: &Service) -> f64 {
     let probes = probes.map_or(0.0, |it| {
         it.interval.as_secs_f64() * f64::from(it.failures + 1)
     });
-    let outliers = service.outlier_ejection.as_ref();
+    let outliers = service.balancing.outlier_ejection.as_ref();
     let outliers = outliers.map_or(0.0, |it| 2.0 * it.interval.as_secs_f64());
     (promotion(service) + noticing(&service.discovery) + probes).max(outliers)
 }
@@ -251,7 +277,10 @@ pub(crate) fn promotion(service: &Service) -> f64 {
 
 /// Seconds after which no connection is left on an old primary.
 fn reconnecting(service: &Service) -> f64 {
-    let lifetime = service.standby.as_ref().and(service.connections.as_ref());
+    let lifetime = service
+        .standby
+        .as_ref()
+        .and(service.balancing.connections.as_ref());
     let lifetime = lifetime.and_then(|connections| connections.lifetime);
     lifetime.map_or(0.0, |time| reaction(service) + 1.5 * time.as_secs_f64())
 }
@@ -292,7 +321,7 @@ pub(crate) fn scaling(service: &Service) -> f64 {
 }
 
 pub(crate) fn startup(service: &Service) -> f64 {
-    service.startup.mean_ns() / 1e9
+    service.lifecycle.startup.mean_ns() / 1e9
 }
 
 /// Seconds after which the partitions of a lost consumer or broker have moved.
@@ -303,10 +332,7 @@ pub(super) fn rebalance(model: &Model) -> f64 {
         }
         Sharing::Competing => 0.0,
     });
-    let replicas = model
-        .queues
-        .iter()
-        .map(|queue| model::queue_settings(model, queue).replicas);
+    let replicas = model.queues.iter().map(|queue| queue.replicas);
     let failovers = replicas
         .filter(|replicas| replicas.count > 1)
         .map(|replicas| replicas.session.as_secs_f64());

@@ -93,10 +93,10 @@ fn clocks(model: &Model) -> impl Iterator<Item = (String, f64)> {
     for service in &model.services {
         for step in steps(service) {
             if let Step::Cache(cache) = step
-                && cache.ttl < model.run.duration
+                && cache.typical_ttl() < model.run.duration
             {
                 let what = format!("the expiry of the cache in `{}`", service.name);
-                clocks.push((what, cache.ttl.as_nanos() as f64));
+                clocks.push((what, cache.typical_ttl().as_nanos() as f64));
             }
         }
     }

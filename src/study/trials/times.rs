@@ -65,7 +65,9 @@ impl Times {
     pub(super) fn steady(model: &Model, measured: Duration) -> Self {
         let mut services = model.services.iter();
         let warms_slowly = has_cache(model)
-            || services.any(|service| service.warm_up.is_some() || service.slow_start.is_some());
+            || services.any(|service| {
+                service.lifecycle.warm_up.is_some() || service.balancing.slow_start.is_some()
+            });
         let measured = measured.max(shortest(model));
         let mut warmup = fixed_warmup(model);
         if !warms_slowly {

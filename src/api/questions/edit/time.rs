@@ -2,7 +2,7 @@
 
 use super::find;
 use clock::Duration;
-use model::{Action, actions};
+use model::Step;
 use model::{Document, Model, Target, WrittenValue, parse_duration};
 
 /// The mean time for which an endpoint computes and waits, without its calls; to three digits.
@@ -10,31 +10,31 @@ use model::{Document, Model, Target, WrittenValue, parse_duration};
 /// Parallel branches are summed, and every cache lookup counts as a miss. An `if` takes the branch with which the run
 /// begins, `per` counts once, and fallbacks, pauses and the opening of connections do not count.
 pub(crate) fn own_time(model: &Model, endpoint: Target) -> Duration {
-    rounded(mean_ns(model, &actions(model, endpoint)), 3)
+    rounded(mean_ns(model, model.steps(endpoint)), 3)
 }
 
-fn mean_ns(model: &Model, steps: &[Action<'_>]) -> f64 {
-    let mean = |steps: &[Action<'_>]| mean_ns(model, steps);
-    let of = |step: &Action<'_>| match step {
-        Action::Compute(time) | Action::Wait(time) => time.mean_ns(),
-        Action::Repeat { times, steps } => f64::from(*times) * mean(steps),
-        Action::Choose(all) => {
+fn mean_ns(model: &Model, steps: &[Step]) -> f64 {
+    let mean = |steps: &[Step]| mean_ns(model, steps);
+    let of = |step: &Step| match step {
+        Step::Compute(time) | Step::Wait(time) => time.mean_ns(),
+        Step::Repeat { times, steps } => f64::from(*times) * mean(steps),
+        Step::Choose(all) => {
             let weighted: f64 = all.iter().map(|(weight, steps)| weight * mean(steps)).sum();
             weighted / all.iter().map(|(weight, _)| weight).sum::<f64>()
         }
-        Action::If {
+        Step::If {
             condition,
             then,
             otherwise,
         } => {
-            let start = model.variables()[condition.variable as usize].start;
+            let start = model.variables[condition.variable as usize].start;
             mean(if condition.holds(start) {
                 then
             } else {
                 otherwise
             })
         }
-        Action::Try { steps, .. } | Action::Hold { steps, .. } => mean(steps),
+        Step::Try { steps, .. } | Step::Hold { steps, .. } => mean(steps),
         _ => step.inner().into_iter().map(mean).sum(),
     };
     steps.iter().map(of).sum()
@@ -60,7 +60,7 @@ pub(super) fn with_own_time(
         .position(|known| known.name == service)?;
     let mut endpoints = model.services[service].endpoints.iter();
     let endpoint = endpoints.position(|known| known.name == endpoint)?;
-    let now = mean_ns(model, &actions(model, Target { service, endpoint }));
+    let now = mean_ns(model, model.steps(Target { service, endpoint }));
     if now == 0.0 {
         return document.insert(
             path,

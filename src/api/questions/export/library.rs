@@ -3,8 +3,8 @@
 use crate::Set;
 use crate::project::Input;
 use import::{LibraryChange, eureka_change, kafka_change, library_changes};
+use model::effective_layers;
 use model::{Loaded, MessageQueue};
-use model::{effective_layers, queue_settings};
 use std::collections::BTreeSet;
 use study::advice::{Advice, ByHand, LibraryBlock};
 
@@ -49,7 +49,7 @@ fn blocks(before: &Loaded, after: &Loaded, policy: usize) -> Vec<LibraryBlock> {
 fn queue_block(before: &Loaded, after: &Loaded, queue: &MessageQueue) -> Option<LibraryBlock> {
     let path = format!("queues.{}", queue.name);
     let [old, new] = [before, after].map(|loaded| loaded.sources.json(&path).unwrap_or_default());
-    let change = kafka_change(&old, &new).filter(|_| queue_settings(&after.model, queue).is_kafka);
+    let change = kafka_change(&old, &new).filter(|_| queue.is_kafka);
     Some(block(&queue.name, change?))
 }
 

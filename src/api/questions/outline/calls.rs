@@ -149,7 +149,7 @@ impl Controls<'_> {
         let mut held = service.pools.iter().position(|pool| pool.name == callee);
         for endpoint in &service.endpoints {
             Step::walk(&endpoint.steps, &mut |step| {
-                let Step::Hold { pool, steps } = step else {
+                let Step::Hold { pool, steps, .. } = step else {
                     return;
                 };
                 Step::walk(steps, &mut |step| {

@@ -85,7 +85,7 @@ impl Controls<'_> {
         let count = |label, key, now: Option<u32>| {
             self.control(label, Kind::Count, path(key), now.map(|it| it.to_string()))
         };
-        let abandoned = match service.abandoned {
+        let abandoned = match service.server.abandoned {
             Abandoned::Serve => "serve",
             Abandoned::DropQueued => "drop_queued",
             Abandoned::Cancel => "cancel",

@@ -1,7 +1,7 @@
 //! The routes of requests through the diagram. They follow endpoints, because the arrows between services also join
 //! up to routes that no request takes: a gateway calls `order`, but not for the users who only search.
 
-use model::{Action, Caller, actions_in_any_version, call_sites};
+use model::{Caller, Step, call_sites};
 use model::{Model, Target};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::iter::successors;
@@ -59,11 +59,13 @@ pub(super) fn routes(model: &Model) -> Vec<Vec<Route>> {
 
 /// The stores that an endpoint reads or writes.
 fn stores(model: &Model, endpoint: Target) -> Vec<usize> {
-    let steps = actions_in_any_version(model, endpoint);
-    let (mut open, mut stores) = (Vec::from_iter(&steps), Vec::new());
+    let (mut open, mut stores) = (
+        Vec::from_iter(model.steps_in_any_version(endpoint)),
+        Vec::new(),
+    );
     while let Some(step) = open.pop() {
         open.extend(step.inner().into_iter().flatten());
-        if let Action::Read { table, .. } | Action::Write { table, .. } = step {
+        if let Step::Read { table, .. } | Step::Write { table, .. } = step {
             stores.push(table.store);
         }
     }

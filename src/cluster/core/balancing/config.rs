@@ -4,7 +4,7 @@ use super::hosts::{EnvoyRules, Rules};
 use super::shards::Shards;
 use clock::Duration;
 use engine::{Bits, Keyed, stream_key};
-use model::{BalancerPreset, ConnectsTo, balancer_options};
+use model::{BalancerPreset, ConnectsTo};
 use model::{Discovery, Model, Reconnect, Service};
 use policy::config::{BalancerConfig, ConnectionConfig, OutlierConfig, PriorityLevels};
 use policy::custom::balancer::CustomBalancerConfig;
@@ -48,52 +48,55 @@ impl BalancingConfig {
         let zones = model.zones.iter().map(|it| it.name.as_str().into());
         let zones: Arc<[_]> = zones.collect();
         let services = model.services.iter().enumerate().map(|(id, service)| {
-            let options = balancer_options(model, id);
-            let mut balancer = service.balancer.clone();
-            let has_weighted_start = options.is_envoy() && service.slow_start.is_some();
-            let weights = prepare(&mut balancer, &options.weights, has_weighted_start);
+            let balancing = &model.services[id].balancing;
+            let mut balancer = service.balancing.balancer.clone();
+            let has_weighted_start = balancing.is_envoy() && service.balancing.slow_start.is_some();
+            let weights = prepare(&mut balancer, &balancing.weights, has_weighted_start);
             let panic_threshold = panic_threshold(service);
-            let connects_to_one = options
+            let connects_to_one = balancing
                 .grpc()
                 .is_some_and(|it| it.connects_to != ConnectsTo::All);
             Self {
                 balancer,
-                preset: options.preset,
+                preset: balancing.preset,
                 weights: weights.map(|weights| {
                     let repeated = weights.into_iter().cycle().take(model.slots(id) as usize);
                     repeated.map(f64::from).collect()
                 }),
-                custom: model.custom_balancer(id).cloned(),
+                custom: model.services[id].balancing.custom.as_ref().cloned(),
                 zones: Arc::clone(&zones),
-                connections: service.connections.filter(|_| !connects_to_one),
-                reconnect: service.reconnect,
-                closes_on_timeout: model.service_options(id).closes_on_timeout,
+                connections: service.balancing.connections.filter(|_| !connects_to_one),
+                reconnect: service.balancing.reconnect,
+                closes_on_timeout: model.services[id].balancing.closes_on_timeout,
                 has_dns: matches!(service.discovery, Discovery::Dns { .. }),
                 has_health_checks: matches!(service.discovery, Discovery::HealthCheck(_))
-                    && model::discovery_preset(model, id).is_none(),
+                    && model.services[id].discovery_preset.is_none(),
                 panic_threshold,
                 initial_instances: service.initial_instances(),
                 needs_slots: service.request_slots().is_some(),
-                priority: service.priority.map(|levels| PriorityLevels {
-                    panic_threshold: if options.is_envoy() {
+                priority: service.balancing.priority.map(|levels| PriorityLevels {
+                    panic_threshold: if balancing.is_envoy() {
                         panic_threshold
                     } else {
                         levels.panic_threshold
                     },
                     ..levels
                 }),
-                primaries: model.service_options(id).primaries,
-                hash_keys: hashed(&service.balancer),
-                slow_start: service.slow_start,
-                max_per_instance: (service.max_per_instance)
-                    .or(model.custom_balancer(id).map(|_| u32::MAX)),
-                shards: service.shard_size.map(|size| Shards {
+                primaries: model.services[id].balancing.primaries,
+                hash_keys: hashed(&service.balancing.balancer),
+                slow_start: service.balancing.slow_start,
+                max_per_instance: (service.balancing.max_per_instance).or(model.services[id]
+                    .balancing
+                    .custom
+                    .as_ref()
+                    .map(|_| u32::MAX)),
+                shards: service.balancing.shard_size.map(|size| Shards {
                     size,
                     key: stream_key(seed, replication, &service.name, "shards"),
                 }),
                 // Without a preset, the only instance is never ejected.
-                ejection: (service.outlier_ejection)
-                    .filter(|_| service.max_instances() > 1 || options.preset.is_some()),
+                ejection: (service.balancing.outlier_ejection)
+                    .filter(|_| service.max_instances() > 1 || balancing.preset.is_some()),
             }
         });
         services.collect()
@@ -131,7 +134,7 @@ impl BalancingConfig {
 
 /// That of the outlier ejection, or else that of the health checks.
 fn panic_threshold(service: &Service) -> f64 {
-    match (service.outlier_ejection, &service.discovery) {
+    match (service.balancing.outlier_ejection, &service.discovery) {
         (Some(ejection), _) => ejection.panic_threshold,
         (None, Discovery::HealthCheck(check)) => check.panic_threshold,
         (None, _) => 0.0,

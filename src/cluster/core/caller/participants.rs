@@ -8,8 +8,8 @@ use super::state::{CallMode, PINNED, Site};
 use crate::core::id::{RevisionId, SiteId};
 use crate::core::{CallId, Core, NONE, SlotId};
 use engine::Stamp;
+use model::participant_calls;
 use model::{Model, PolicyId, Target};
-use model::{participant_calls, transaction_options};
 use policy::{CallEvent, Outcome, TimerId};
 use std::collections::BTreeSet;
 
@@ -24,12 +24,10 @@ impl Core {
                 let callers = model.slots(own);
                 self.add_peers(existing, Caller::Service(own), callers, coordinator);
             }
-            let options = transaction_options(&self.program.transaction_options[step]);
-            let policies = options.map(|it| it.policies.clone()).unwrap_or_default();
-            for (number, part) in transaction.participants.iter().enumerate() {
+            for part in &transaction.participants {
                 let (caller, targets) = participant_calls(model, own, &transaction, part);
-                let policy = policies.get(number).copied().flatten();
-                for policy in self.revisions_of(model, caller, policy) {
+
+                for policy in self.revisions_of(model, caller, part.policy) {
                     self.add_participant_site(model, existing, (caller, part.work, policy));
                 }
                 for &target in &targets[1..] {

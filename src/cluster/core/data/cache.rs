@@ -103,7 +103,7 @@ impl Caches {
         let instances: u32 = (0..model.services.len()).map(|s| model.slots(s)).sum();
         let instances = instances as usize;
         let steps = program.caches.iter().zip(&program.cache_homes);
-        let steps = steps.map(|((cache, options), &home)| CacheConfig {
+        let steps = steps.map(|(cache, &home)| CacheConfig {
             home,
             content: match cache.content {
                 CacheContent::HitRatio { ratio, warm_after } => {
@@ -114,12 +114,14 @@ impl Caches {
                     capacity: capacity.map_or(usize::MAX, |capacity| capacity as usize),
                 },
             },
-            ttl: cache.ttl,
-            lifetimes: options.ttl.as_ref().map(sampler::lower),
+            ttl: cache.typical_ttl(),
+            lifetimes: (cache.ttl.as_ref())
+                .filter(|ttl| !matches!(ttl, model::Distribution::Constant(_)))
+                .map(sampler::lower),
             grace: cache.grace,
-            starts: options.starts,
-            is_shared: options.is_shared,
-            flush_at: options
+            starts: cache.starts,
+            is_shared: cache.is_shared,
+            flush_at: cache
                 .flush_at
                 .map_or(Instant::NEVER, |it| Instant::ZERO + it),
         });

@@ -6,8 +6,8 @@
 
 use super::store::TakenBack;
 use crate::core::{Core, OrderId, Program, TaskId};
-use model::{Action, Caller, EndpointKind, actions_in_any_version, calls_behind, endpoint_kind};
-use model::{Model, Participant, ServiceId, Table, Target, TransactionProtocol};
+use model::{Caller, EndpointKind, Step, calls_behind, endpoint_kind};
+use model::{Model, Participant, ServiceId, Table, Target};
 use std::collections::BTreeMap;
 
 /// A set of the effects of an order, with a bit for each.
@@ -43,10 +43,7 @@ impl Compensations {
         };
         all.tables = Vec::from_iter(orders.effects.iter().map(|it| program.table(*it)));
         for (_, transaction) in &program.transactions {
-            let is_atomic = matches!(
-                transaction.protocol,
-                TransactionProtocol::TwoPhaseCommit { .. }
-            );
+            let is_atomic = transaction.protocol.is_two_phase();
             let parts = transaction.participants.iter().filter(|_| !is_atomic);
             let reach = Vec::from_iter(parts.map(|part| all.add(model, &orders.effects, part)));
             all.reach.push(reach);
@@ -96,11 +93,11 @@ fn behind(model: &Model, endpoint: Target) -> impl Iterator<Item = Target> {
 }
 
 fn written_by(model: &Model, effects: &[Table], endpoint: Target) -> Effects {
-    let steps = actions_in_any_version(model, endpoint);
+    let steps = model.steps_in_any_version(endpoint);
     select(effects, |effect| {
-        Action::any(
-            &steps,
-            &|step| matches!(step, Action::Write { table, .. } if *table == effect),
+        Step::any(
+            steps.clone(),
+            &|step| matches!(step, Step::Write { table, .. } if *table == effect),
         )
     })
 }

@@ -30,12 +30,6 @@ pub(crate) struct Fault {
     /// The instances at its place, in order; for a share of them or the crash of a leader, those of the last time.
     instances: Vec<SlotId>,
     pub(crate) active: bool,
-    /// How requests fail, if it is one of errors.
-    outcome: Outcome,
-    /// What it does in place of a crash.
-    disruption: Option<Disruption>,
-    /// For how long TCP resends the messages that it loses.
-    tcp_timeout: Option<Duration>,
     stream: Stream,
     /// Draws a share of the instances.
     victims: Keyed,
@@ -96,9 +90,6 @@ pub(crate) fn faults(
                 kind,
                 instances: place.map_or_else(Vec::new, |place| located(place, all_instances)),
                 active: false,
-                outcome: model::error_outcome(model, number as usize),
-                disruption: model::disruption(model, number as usize),
-                tcp_timeout: model::tcp_timeout(model, number as usize),
                 stream: Stream::new(key("times")),
                 victims: Keyed::new(key("instances")),
             });
@@ -198,15 +189,17 @@ impl Core {
             self.draw_victims(number as usize, part);
         }
         let instances = self.faults[number as usize].instances.clone();
-        match (&kind, self.faults[number as usize].disruption) {
-            (&FaultKind::Crash { place, mode }, None) => self.set_lost(place, mode, active),
-            (&FaultKind::Crash { place, .. }, Some(Disruption::Drain)) => {
-                self.set_cordoned(place, active)
-            }
+        match kind {
+            FaultKind::Crash { place, mode } => self.set_lost(place, mode, active),
+            FaultKind::Drain { place } => self.set_cordoned(place, active),
             _ => {}
         }
         self.apply(number, &kind, &instances, active);
-        if matches!(kind, FaultKind::Crash { .. }) && !active {
+        if matches!(
+            kind,
+            FaultKind::Crash { .. } | FaultKind::Stop { .. } | FaultKind::Drain { .. }
+        ) && !active
+        {
             self.place_waiting();
         }
     }
@@ -233,7 +226,10 @@ impl Core {
                 fault.kind,
                 FaultKind::Latency { .. } | FaultKind::Loss { .. }
             );
-            if fault.active && !is_of_messages && fault.disruption != Some(Disruption::Delete) {
+            if fault.active
+                && !is_of_messages
+                && fault.kind.disruption() != Some(Disruption::Delete)
+            {
                 let kind = fault.kind.clone();
                 self.apply(number as u32, &kind, &[id], is_there);
             }
@@ -252,21 +248,7 @@ impl Core {
     }
 
     fn apply(&mut self, number: u32, kind: &FaultKind, instances: &[SlotId], active: bool) {
-        let fault = &self.faults[number as usize];
-        if let Some(disruption) = fault.disruption {
-            let (by, begins) = ((fault.number, disruption), active);
-            for &instance in instances {
-                // Otherwise the successor of one instance could be deleted in its turn.
-                if disruption != Disruption::Delete || self.instances[instance].is_current {
-                    self.notify(Notice::Disrupted {
-                        instance,
-                        by,
-                        begins,
-                    });
-                }
-            }
-            return;
-        }
+        let mut resent_for = None;
         let disturbance = match kind {
             FaultKind::Crash { mode, .. } | FaultKind::CrashLeader { mode, .. } => {
                 for &id in instances {
@@ -282,6 +264,9 @@ impl Core {
                     self.instances[id].crash_mode = self.crash_mode(id);
                 }
                 return;
+            }
+            FaultKind::Stop { .. } | FaultKind::Drain { .. } => {
+                return self.disrupt(number, instances, active);
             }
             FaultKind::Pause { .. } => {
                 for &id in instances {
@@ -312,22 +297,51 @@ impl Core {
                 to: *to,
                 add: sampler::lower(add),
             },
-            FaultKind::Loss { from, to, ratio } => DisturbanceKind::Loss {
-                from: *from,
-                to: *to,
-                ratio: *ratio,
-            },
-            FaultKind::Partition { groups } => DisturbanceKind::Partition {
-                groups: groups.clone(),
-            },
+            &FaultKind::Loss {
+                from,
+                to,
+                ratio,
+                tcp_timeout,
+            } => {
+                resent_for = tcp_timeout;
+                DisturbanceKind::Loss { from, to, ratio }
+            }
+            FaultKind::Partition {
+                groups,
+                tcp_timeout,
+            } => {
+                resent_for = *tcp_timeout;
+                DisturbanceKind::Partition {
+                    groups: groups.clone(),
+                }
+            }
         };
         if active {
             self.network
-                .add_disturbance(number, disturbance, fault.tcp_timeout);
+                .add_disturbance(number, disturbance, resent_for);
         } else {
             self.network.remove_disturbance(number);
         }
         self.notify(Notice::NetworkChanged);
+    }
+
+    /// A stop or a drain reaches these instances, or leaves them.
+    fn disrupt(&mut self, number: u32, instances: &[SlotId], begins: bool) {
+        let fault = &self.faults[number as usize];
+        let Some(disruption) = fault.kind.disruption() else {
+            return;
+        };
+        let by = (fault.number, disruption);
+        for &instance in instances {
+            // Otherwise the successor of one instance could be deleted in its turn.
+            if disruption != Disruption::Delete || self.instances[instance].is_current {
+                self.notify(Notice::Disrupted {
+                    instance,
+                    by,
+                    begins,
+                });
+            }
+        }
     }
 
     /// The product of the current surges.
@@ -349,10 +363,14 @@ impl Core {
         let mut good = 1.0 - self.revisions.conditions(self.instances[id].revision).1;
         let mut outcome = Outcome::Error;
         for fault in self.faults.iter().filter(|fault| fault.hits(id)) {
-            if let FaultKind::Errors { ratio, .. } = fault.kind
+            if let FaultKind::Errors {
+                ratio,
+                outcome: own,
+                ..
+            } = fault.kind
                 && drawn >= 1.0 - good
             {
-                (good, outcome) = (good * (1.0 - ratio), fault.outcome);
+                (good, outcome) = (good * (1.0 - ratio), own);
             }
         }
         outcome
@@ -446,12 +464,26 @@ impl Core {
         faults.map(|fault| fault.number as usize)
     }
 
+    /// Whether a fault has killed the server of an instance, and left its agent running.
+    pub(crate) fn has_lost_only_server(&self, id: SlotId) -> bool {
+        let mut own = self.faults.iter().filter(|fault| fault.hits(id));
+        own.any(|fault| {
+            matches!(
+                fault.kind,
+                FaultKind::CrashLeader {
+                    only_server: true,
+                    ..
+                }
+            )
+        })
+    }
+
     /// Whether a `stop` keeps a slot empty at present.
     pub(crate) fn is_stopped(&self, id: SlotId) -> bool {
         let mut stops = self
             .faults
             .iter()
-            .filter(|it| it.disruption == Some(Disruption::Stop));
+            .filter(|it| it.kind.disruption() == Some(Disruption::Stop));
         stops.any(|fault| fault.hits(id))
     }
 

@@ -20,7 +20,7 @@ pub(crate) struct Variables {
 impl Variables {
     pub(in crate::core) fn new(model: &Model) -> Self {
         Self {
-            all: model.variables().to_vec(),
+            all: model.variables.to_vec(),
             values: BTreeMap::new(),
         }
     }

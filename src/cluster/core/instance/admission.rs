@@ -17,7 +17,7 @@ use crate::core::{CallId, Core, SlotId, TaskId};
 use crate::span::{Note, Refusal, SpanFact};
 use clock::{Duration, Instant};
 use engine::{Bits, Keyed};
-use model::{Refuse, Service, ServiceOptions};
+use model::{Refuse, Service};
 use policy::config::{AdmissionConfig, DegradeConfig};
 use policy::{Admission, Admitted, Arriving, Degrader, Outcome, Pushback};
 
@@ -30,9 +30,9 @@ pub(crate) struct Guard {
     custom: Option<CustomAdmission>,
     admission: Admission,
     degrader: Option<Degrader>,
-    /// See [`Service::pacing`].
+    /// See [`model::Admission::pacing`].
     pacing: Box<[Duration]>,
-    /// See [`ServiceOptions::costs`].
+    /// See [`model::Admission::costs`].
     costs: Box<[Option<u32>]>,
     refuse: Option<Refuse>,
     /// The end of `refuse.recover_after`.
@@ -43,23 +43,26 @@ pub(crate) struct Guard {
 
 impl Guard {
     /// `None` if the service has no `admission`, `refuse` or `degrade`.
-    pub(crate) fn new(service: &Service, options: &ServiceOptions) -> Option<Box<Self>> {
+    pub(crate) fn new(service: &Service) -> Option<Box<Self>> {
         if service.admission.layers.is_empty()
-            && service.degrade.is_none()
-            && options.refuse.is_none()
-            && options.custom_admission.is_none()
+            && service.admission.degrade.is_none()
+            && service.admission.refuse.is_none()
+            && service.admission.custom.is_none()
         {
             return None;
         }
+        let limits = AdmissionConfig {
+            layers: service.admission.layers.clone(),
+        };
         Some(Box::new(Self {
-            custom: options.custom_admission.as_ref().map(CustomAdmission::new),
-            admission: Admission::new(&service.admission),
-            degrader: service.degrade.as_ref().map(Degrader::new),
-            pacing: service.pacing.as_slice().into(),
-            costs: options.costs.as_slice().into(),
-            refuse: options.refuse.clone(),
+            custom: service.admission.custom.as_ref().map(CustomAdmission::new),
+            admission: Admission::new(&limits),
+            degrader: service.admission.degrade.as_ref().map(Degrader::new),
+            pacing: service.admission.pacing.as_slice().into(),
+            costs: service.admission.costs.as_slice().into(),
+            refuse: service.admission.refuse.clone(),
             refuses_until: Instant::ZERO,
-            config: (service.admission.clone(), service.degrade),
+            config: (limits, service.admission.degrade),
         }))
     }
 

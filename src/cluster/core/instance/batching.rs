@@ -46,7 +46,7 @@ impl Batches {
     ) -> BTreeMap<SlotId, Self> {
         let all = instances.entries().filter_map(|(id, instance)| {
             let batches = Self {
-                settings: model.services[instance.service as usize].batching?,
+                settings: model.services[instance.service as usize].server.batching?,
                 running: Vec::new(),
                 started: 0,
                 wakes_at: Instant::NEVER,

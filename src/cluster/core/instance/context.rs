@@ -32,7 +32,7 @@ pub(in crate::core) fn are_read(model: &Model) -> bool {
     let revised = model.revisions.iter().flat_map(|it| &it.policies);
     let mut layers = (model.policies.iter().chain(revised)).flat_map(|it| &it.config.layers);
     layers.any(|it| matches!(it, LayerConfig::Custom(it) if it.role == Role::Other))
-        || (0..model.services.len()).any(|it| model.service_options(it).custom_admission.is_some())
+        || (0..model.services.len()).any(|it| model.services[it].admission.custom.is_some())
 }
 
 impl Contexts {

@@ -5,7 +5,7 @@ use super::Instance;
 use crate::core::data::compensations::Compensations;
 use crate::core::{Core, Kill, NONE, Notice, Program, SlotId, TaskId};
 use engine::{Bits, Keyed};
-use model::{Action, has_action};
+use model::Step;
 use model::{Memory, Model, ScaleMetric};
 
 /// Draws the number of requests after which an instance is recycled.
@@ -19,9 +19,9 @@ pub(in crate::core) fn is_tracked(model: &Model, number: usize) -> bool {
         scale.min == 0 || metrics.any(|target| target.metric == ScaleMetric::Concurrency)
     });
     is_followed
-        || has_action(model, number, |step| matches!(step, Action::Per { .. }))
+        || model.has_step(number, |step| matches!(step, Step::Per { .. }))
         || model.may_lack_memory(number)
-        || model.service_options(number).recycle.is_some()
+        || model.services[number].lifecycle.recycle.is_some()
         || service.standby.is_some()
 }
 
@@ -50,10 +50,8 @@ pub(crate) struct Held {
     usage: Vec<Usage>,
     /// By service, if it can run out of it.
     memory: Vec<Option<Memory>>,
-    /// By service: see [`model::ServiceOptions::recycle`].
-    recycle: Vec<Option<(u32, u32)>>,
-    /// By service: see [`model::ServiceOptions::memory_pressure`].
-    pressure: Vec<Option<(f64, f64)>>,
+    /// By service: see [`model::Lifecycle::recycle`].
+    recycle: Vec<Option<model::Recycle>>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -89,16 +87,13 @@ impl Held {
                 .clone()
                 .map(|it| {
                     model.services[it]
+                        .server
                         .memory
                         .filter(|_| model.may_lack_memory(it))
                 })
                 .collect(),
-            pressure: services
-                .clone()
-                .map(|it| model.service_options(it).memory_pressure)
-                .collect(),
             recycle: services
-                .map(|it| model.service_options(it).recycle)
+                .map(|it| model.services[it].lifecycle.recycle)
                 .collect(),
         }
     }
@@ -144,7 +139,7 @@ impl Core {
         let usage = &mut held.usage[id.index()];
         usage.requests += 1;
         let requests = usage.requests;
-        if let Some((least, most)) = held.recycle[service as usize]
+        if let Some(model::Recycle { least, most }) = held.recycle[service as usize]
             && task.origin.workload != NONE
         {
             let left = usage.left.get_or_insert_with(|| {
@@ -232,11 +227,8 @@ impl Core {
     #[cold]
     pub(in crate::core) fn memory_pressure(&self, id: SlotId) -> Option<f64> {
         let service = self.instances[id].service as usize;
-        let ((above, slow), memory) = self
-            .held
-            .pressure
-            .get(service)?
-            .zip(self.held.memory[service])?;
+        let memory = (*self.held.memory.get(service)?)?;
+        let model::MemoryPressure { above, slow } = memory.pressure?;
         let used = ((memory.base as f64 + self.held.usage[id.index()].bytes as f64)
             / memory.limit as f64)
             .min(1.0);

@@ -33,7 +33,7 @@ pub(in crate::core) fn is_needed(model: &Model, number: usize) -> bool {
         queue.sharing != Sharing::Competing && consumers.any(|one| one.service == number)
     });
     let is_routed = matches!(
-        service.balancer,
+        service.balancing.balancer,
         BalancerConfig::ConsistentHash { .. }
             | BalancerConfig::Maglev { .. }
             | BalancerConfig::ZoneAware { .. }
@@ -43,15 +43,15 @@ pub(in crate::core) fn is_needed(model: &Model, number: usize) -> bool {
         || has_partitions
         || is_routed
         || model.is_drained(number)
-        || model.custom_balancer(number).is_some()
-        || service.shard_size.is_some()
-        || service.connections.is_some()
-        || service.priority.is_some()
-        || service.outlier_ejection.is_some()
+        || model.services[number].balancing.custom.as_ref().is_some()
+        || service.balancing.shard_size.is_some()
+        || service.balancing.connections.is_some()
+        || service.balancing.priority.is_some()
+        || service.balancing.outlier_ejection.is_some()
         || service.has_leader()
-        || service.warm_up.is_some();
+        || service.lifecycle.warm_up.is_some();
     service.autoscale.is_some()
-        || service.startup_steps.is_some()
+        || service.lifecycle.startup_steps.is_some()
         || may_differ && service.instances > 1
 }
 

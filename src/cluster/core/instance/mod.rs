@@ -39,7 +39,6 @@ use clock::{Duration, Instant};
 use engine::{Sampler, Stamp};
 use meter::Meter;
 use model::{Abandoned, CrashMode, Discovery, Model, Placed, Threading, ZoneId};
-use model::{balancer_options, passes_on_failures};
 use policy::Queue;
 use processor_sharing::ProcessorSharing;
 use protocol::ordered_map::OrderedMap;
@@ -254,7 +253,7 @@ pub(super) fn instances(model: &Model, placed: &Placed) -> Table<SlotId, Instanc
         let (needs_room, shares_cores) = (model.needs_room(number), model.shares_cores(number));
         let revisions = model.revisions.iter().filter(|it| it.service == number);
         let mut versions = revisions.map(|it| &it.settings).chain([service]);
-        let may_drop = versions.any(|it| it.abandoned != Abandoned::Serve);
+        let may_drop = versions.any(|it| it.server.abandoned != Abandoned::Serve);
         for local in 0..model.slots(number) {
             let is_standby = local >= service.initial_instances();
             let places = &placed.places[number];
@@ -288,10 +287,10 @@ pub(super) fn instances(model: &Model, placed: &Placed) -> Table<SlotId, Instanc
                 replica,
                 workers: service.workers,
                 busy: 0,
-                queue: if service.is_fair {
+                queue: if service.server.is_fair {
                     Queue::fair()
                 } else {
-                    Queue::new(service.discipline)
+                    Queue::new(service.server.discipline)
                 },
                 waiting: 0,
                 unaccepted: 0,
@@ -299,7 +298,7 @@ pub(super) fn instances(model: &Model, placed: &Placed) -> Table<SlotId, Instanc
                 sharing_event: None,
                 blocking: service.threading == Threading::Blocking,
                 queue_capacity: service.queue_capacity.unwrap_or(u32::MAX),
-                abandoned: service.abandoned,
+                abandoned: service.server.abandoned,
                 killed: None,
                 is_tracked: held::is_tracked(model, number),
                 is_standby,
@@ -324,7 +323,7 @@ pub(super) fn instances(model: &Model, placed: &Placed) -> Table<SlotId, Instanc
                 refuses_since: Instant::NEVER,
                 is_current: !is_standby,
                 is_reserve: false,
-                is_drained: (model.service_options(number).drained.iter())
+                is_drained: (model.services[number].balancing.drained.iter())
                     .any(|place| contains(*place, location)),
                 replaced_by: None,
                 slowdown: 1.0,
@@ -348,7 +347,7 @@ pub(super) fn instances(model: &Model, placed: &Placed) -> Table<SlotId, Instanc
                     ..Counted::default()
                 },
                 slots: 0,
-                guard: Guard::new(service, model.service_options(number)),
+                guard: Guard::new(service),
                 meter: has_meters.then(Box::default),
                 open: false,
                 plain: false,
@@ -363,32 +362,33 @@ pub(super) fn services(model: &Model) -> Vec<ServiceState> {
     let services = model.services.iter().enumerate();
     let services = services.map(|(number, service)| ServiceState {
         instances: model.slots(number),
-        startup: sampler::lower(&service.startup),
+        startup: sampler::lower(&service.lifecycle.startup),
         is_discovered: service.discovery != Discovery::Static
-            || balancer_options(model, number).grpc().is_some()
-            || balancer_options(model, number).is_envoy() && service.outlier_ejection.is_some()
+            || model.services[number].balancing.grpc().is_some()
+            || model.services[number].balancing.is_envoy()
+                && service.balancing.outlier_ejection.is_some()
             || model.is_drained(number)
             || service.autoscale.is_some()
-            || model.service_options(number).recycle.is_some()
+            || model.services[number].lifecycle.recycle.is_some()
             || model::disruptions_of(model, number).next().is_some()
             || model.deployments.iter().any(|d| d.service == number),
         announces_successors: service.has_leader()
             || matches!(
                 service.discovery,
                 Discovery::Static | Discovery::HealthCheck(_)
-            ) && model::discovery_preset(model, number).is_none(),
-        sends_goaway: balancer_options(model, number).grpc().is_some(),
+            ) && model.services[number].discovery_preset.is_none(),
+        sends_goaway: model.services[number].balancing.grpc().is_some(),
         leader: None,
-        passes_on_failures: passes_on_failures(model, number),
+        passes_on_failures: model.services[number].server.passes_on_failures,
         canaries: None,
         writes: (service.standby.as_ref()).map_or_else(Vec::new, |it| it.writes.clone()),
         write_log: (service.standby.as_ref()).map_or_else(WriteLog::default, |_| {
-            let lag = model::standby_lag(model, number);
+            let lag = model.services[number].standby_lag();
             WriteLog::new(model.slots(number), lag.unwrap_or(Duration::ZERO))
         }),
         scales_to_zero: service.autoscale.as_ref().is_some_and(|it| it.min == 0),
         awaiting: VecDeque::new(),
-        startup_timeout: model.service_options(number).startup_timeout,
+        startup_timeout: model.services[number].lifecycle.startup_timeout,
         free_slots: (service.request_slots())
             .map_or_else(Vec::new, |slots| vec![slots; model.slots(number) as usize]),
         demand: Gauge::default(),

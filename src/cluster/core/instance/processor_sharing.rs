@@ -103,7 +103,7 @@ impl Eq for VirtualEnd {}
 impl ProcessorSharing {
     /// `None` if the speed of work does not depend on other work.
     pub(crate) fn of(service: &Service, shares_node: bool) -> Option<Box<Self>> {
-        let mut sharing = match service.scheduling {
+        let mut sharing = match service.server.scheduling {
             Scheduling::ProcessorSharing { cores } => Self::new(cores),
             // Each job has a worker, and so a core, of its own.
             Scheduling::Fcfs => Self {
@@ -111,12 +111,12 @@ impl ProcessorSharing {
                 ..Self::new(f64::INFINITY)
             },
         };
-        if !sharing.counts_cores && service.contention.is_none() && !shares_node {
+        if !sharing.counts_cores && service.server.contention.is_none() && !shares_node {
             return None;
         }
-        sharing.contention = service.contention;
+        sharing.contention = service.server.contention;
         sharing.parts = f64::from(service.core_parts());
-        if let Some(quota) = service.quota {
+        if let Some(quota) = service.server.quota {
             sharing.max_parallel = quota.node_cores.map_or(f64::INFINITY, f64::from);
             sharing.quota = Some(Box::new(Quota::new(sharing.cores, quota.period)));
         }

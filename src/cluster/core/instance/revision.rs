@@ -9,7 +9,7 @@ use crate::core::{Core, Pc, Program, SlotId, Table, TaskId};
 use crate::facts::DeploymentFact;
 use clock::Instant;
 use engine::{Bits, Keyed};
-use model::{Model, Service, ServiceOptions, Step};
+use model::{Model, Service, Step};
 use protocol::ordered_map::OrderedMap;
 use std::collections::BTreeMap;
 
@@ -22,7 +22,7 @@ pub(crate) struct Revisions {
     list: Table<RevisionId, Revision>,
     by_version: BTreeMap<(u32, u32, u32), RevisionId>,
     /// The services of the model.
-    base: Vec<(Service, ServiceOptions)>,
+    base: Vec<Service>,
     /// By instance: the version and the configuration that it has.
     assigned: Vec<(u32, u32)>,
     /// By service and version: the deployment that brings it first.
@@ -35,7 +35,7 @@ pub(crate) struct Revisions {
 struct Revision {
     /// By endpoint: its first operation in the model's own program, and in this one.
     entries: Vec<(Pc, Pc)>,
-    service: (Service, ServiceOptions),
+    service: Service,
     slow: f64,
     errors: f64,
     corrupt: f64,
@@ -77,10 +77,7 @@ impl Revisions {
                     .chain(startup)
                     .collect()
             },
-            service: (
-                revision.settings.clone(),
-                model.revision_options(number).clone(),
-            ),
+            service: revision.settings.clone(),
             slow: revision.slow,
             errors: revision.errors,
             corrupt: revision.corrupt,
@@ -88,8 +85,7 @@ impl Revisions {
             is_same: (revision.policies == model.policies
                 || policies_at(model, revision.service)
                     .all(|at| revision.policies.get(at) == model.policies.get(at)))
-                && serves_alike(&revision.settings, &model.services[revision.service])
-                && model.revision_options(number) == model.service_options(revision.service),
+                && serves_alike(&revision.settings, &model.services[revision.service]),
             since: Since::of(model, number),
         });
         let by = (0..).map(RevisionId::new).zip(&model.revisions);
@@ -100,11 +96,11 @@ impl Revisions {
             let version = (deployment.service as u32, deployment.version);
             introduced_by.get_or_insert_with(version, || number);
         }
-        let options = (0..).map(|service| model.service_options(service).clone());
+
         Self {
             list: list.collect(),
             by_version: by.collect(),
-            base: model.services.iter().cloned().zip(options).collect(),
+            base: model.services.clone(),
             assigned: vec![(0, 0); instances],
             introduced_by,
             serves_since: vec![Instant::ZERO; instances],
@@ -212,7 +208,7 @@ impl Revisions {
 impl Since {
     /// For the revision with this number. Every world makes these, so each pair of revisions is compared once.
     fn of(model: &Model, number: usize) -> Self {
-        let (own, options) = (&model.revisions[number], model.revision_options(number));
+        let own = &model.revisions[number];
         let endpoints = &own.settings.endpoints;
         let each = vec![own.config; endpoints.len()];
         let mut since = Self {
@@ -228,35 +224,26 @@ impl Since {
             errors: 0.0,
             ..*own
         };
-        let earlier = model.revisions.iter().enumerate().filter(|(_, it)| {
+        let earlier = model.revisions.iter().filter(|it| {
             (it.service, it.version) == (own.service, own.version) && it.config < own.config
         });
-        let earlier = earlier.map(|(at, it)| (it, model.revision_options(at)));
-        let earlier = earlier.chain([(&written, model.service_options(own.service))]);
-        let bare = |it: &Service| Service {
-            endpoints: Vec::new(),
-            ..it.clone()
+        // Drained places only change where requests go.
+        let bare = |it: &Service| {
+            let mut bare = it.clone();
+            bare.endpoints.clear();
+            bare.balancing.drained.clear();
+            bare
         };
         let (rest, is_work) = (bare(&own.settings), |it: &&Step| {
-            !matches!(it, Step::Fail(_))
+            !matches!(it, Step::Fail(..))
         });
-        // Drained places only change where requests go.
-        let common = |it: &ServiceOptions| {
-            let mut common = it.without_handlers();
-            common.drained.clear();
-            common
-        };
-        let own_common = common(options);
-        for (other, theirs) in earlier.filter(|it| common(it.1) == own_common) {
+        for other in earlier.chain([&written]) {
             let is_alike = other.slow == own.slow
-                && options.has_same_handler(theirs, endpoints.len())
                 && other.policies == own.policies
                 && serves_alike(&rest, &bare(&other.settings));
             let mut are_all_alike = is_alike;
             for (at, (a, b)) in endpoints.iter().zip(&other.settings.endpoints).enumerate() {
-                let has_same_options = options.has_same_handler(theirs, at);
                 if is_alike
-                    && has_same_options
                     && a.steps
                         .iter()
                         .filter(is_work)
@@ -266,7 +253,7 @@ impl Since {
                 } else {
                     are_all_alike = false;
                 }
-                if other.errors == own.errors && a == b && has_same_options {
+                if other.errors == own.errors && a == b {
                     since.fails[at] = since.fails[at].min(other.config);
                 }
             }
@@ -285,6 +272,7 @@ fn policies_at(model: &Model, number: usize) -> impl Iterator<Item = usize> {
         .calls()
         .filter(move |(caller, target, _)| *caller == service.name || target.service == number);
     let at_startup = service
+        .lifecycle
         .startup_steps
         .iter()
         .flat_map(|_| 0..model.policies.len());
@@ -345,7 +333,7 @@ impl Core {
         if self.instances[id].revision == revision {
             return;
         }
-        let (settings, options) = match revision {
+        let settings = match revision {
             RevisionId::NONE => &self.revisions.base[service as usize],
             revision => &self.revisions.list[revision].service,
         };
@@ -354,13 +342,14 @@ impl Core {
         instance.max_workers = settings.workers;
         instance.set_workers(
             &mut self.reporter,
-            options
+            settings
+                .server
                 .worker_growth
                 .map_or(settings.workers, |_| instance.workers),
         );
         instance.queue_capacity = settings.queue_capacity.unwrap_or(u32::MAX);
-        instance.abandoned = settings.abandoned;
-        let new = Guard::new(settings, options);
+        instance.abandoned = settings.server.abandoned;
+        let new = Guard::new(settings);
         if instance.guard.as_deref().map(Guard::settings) != new.as_deref().map(Guard::settings) {
             let admitted = self.tasks.ids();
             let admitted =

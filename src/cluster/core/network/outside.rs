@@ -2,11 +2,8 @@
 //!
 //! docs/how-it-works.md has the same list, and the test of partitions takes its exceptions from here.
 
-use model::{
-    Action, DiscoveryPreset, FailoverAgent, discovery_preset, failover_agent, failover_voters,
-    has_action, is_reconciled, transaction_options,
-};
 use model::{Discovery, Model, ServiceId, VariableScope};
+use model::{DiscoveryPreset, FailoverAgent, Step, is_reconciled};
 
 /// A part of the world that no network fault reaches.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -85,21 +82,20 @@ fn has_name(model: &Model, service: ServiceId) -> bool {
 }
 
 fn has_shared_variable(model: &Model) -> bool {
-    let mut variables = model.variables().iter();
+    let mut variables = model.variables.iter();
     variables.any(|it| it.scope != VariableScope::Instance || it.follows.is_some())
 }
 
 fn serves_shared_pool(model: &Model, service: ServiceId) -> bool {
-    model.services.iter().enumerate().any(|(owner, it)| {
-        let mut pools = it.pools.iter().map(|pool| model.pool_options(owner, pool));
-        pools.any(|pool| pool.is_shared && pool.to == Some(service))
-    })
+    model
+        .pools()
+        .any(|(_, pool)| pool.is_shared && pool.to == Some(service))
 }
 
 fn agents_of(model: &Model, service: ServiceId) -> Option<ServiceId> {
     match (
-        discovery_preset(model, service),
-        failover_agent(model, service),
+        model.services[service].discovery_preset,
+        model.services[service].failover_agent(),
     ) {
         (Some(DiscoveryPreset::Consul(datacenter, _)), _) => datacenter.agents,
         (_, Some(FailoverAgent::Consul(lock))) => lock.datacenter.agents,
@@ -108,31 +104,30 @@ fn agents_of(model: &Model, service: ServiceId) -> Option<ServiceId> {
 }
 
 fn shares_data(model: &Model, service: ServiceId) -> bool {
-    let is_shared = |step: &Action<'_>| match step {
-        Action::Write { .. } => true,
-        Action::Cache { options, .. } => options.is_shared,
-        Action::Hold { pool, .. } => {
-            (model.pool_options(service, &model.services[service].pools[*pool])).is_shared
-        }
+    let is_shared = |step: &Step| match step {
+        Step::Write { .. } => true,
+        Step::Cache(cache) => cache.is_shared,
+        Step::Hold { pool, .. } => (&model.services[service].pools[*pool]).is_shared,
         _ => false,
     };
-    let takes_part = |step: &Action<'_>| matches!(step, Action::Transaction { transaction, .. } if transaction.participants.iter().any(|it| it.work.service == service));
+    let takes_part = |step: &Step| matches!(step, Step::Transaction(transaction) if transaction.participants.iter().any(|it| it.work.service == service));
     let remembers = |queue: &model::MessageQueue| {
         (queue.polls || !queue.deduplicate_for.is_zero())
             && queue.consumers.iter().any(|it| it.service == service)
     };
-    has_action(model, service, is_shared)
+    model.has_step(service, is_shared)
         || model.services[service].standby.is_some()
-        || (0..model.services.len()).any(|other| has_action(model, other, takes_part))
+        || (0..model.services.len()).any(|other| model.has_step(other, takes_part))
         || model.queues.iter().any(remembers)
 }
 
 fn uses_unplaced(model: &Model, service: ServiceId) -> bool {
-    let uses_ideal = |step: &Action<'_>| match step {
-        Action::Publish(queue) => model.queues[*queue].broker.is_none(),
-        Action::Transaction { options, .. } => {
-            transaction_options(options).is_some_and(|it| it.recovery.is_some())
-        }
+    let uses_ideal = |step: &Step| match step {
+        Step::Publish(queue) => model.queues[*queue].broker.is_none(),
+        Step::Transaction(transaction) => matches!(
+            transaction.protocol,
+            model::TransactionProtocol::Xa { recovery: Some(_) }
+        ),
         _ => false,
     };
     let meets_ideal_broker = |queue: &model::MessageQueue| match queue.broker {
@@ -144,18 +139,18 @@ fn uses_unplaced(model: &Model, service: ServiceId) -> bool {
     };
     let has_ideal_registry = match (
         &model.services[service].discovery,
-        discovery_preset(model, service),
+        model.services[service].discovery_preset,
     ) {
         (_, Some(DiscoveryPreset::Consul(datacenter, _))) => datacenter.servers.is_none(),
         (Discovery::Lease(lease), _) => lease.registry.is_none(),
         _ => false,
     };
-    let has_ideal_voters = match failover_agent(model, service) {
+    let has_ideal_voters = match model.services[service].failover_agent() {
         Some(FailoverAgent::Consul(lock)) => lock.datacenter.servers.is_none(),
-        Some(_) => failover_voters(model, service).is_none(),
+        Some(_) => model.services[service].failover_voters().is_none(),
         None => model.services[service].standby.is_some(),
     };
-    has_action(model, service, uses_ideal)
+    model.has_step(service, uses_ideal)
         || model.queues.iter().any(meets_ideal_broker)
         || has_ideal_registry
         || has_ideal_voters

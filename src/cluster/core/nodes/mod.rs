@@ -155,7 +155,7 @@ impl Nodes {
                 cpu_share: model.cpu_share(number),
                 zones: model.zones_of(number),
                 stays: model::stays_on_node(model, number),
-                reschedule_after: model::reconciler_settings(model, number).reschedule_after,
+                reschedule_after: model.services[number].lifecycle.reconciler.reschedule_after,
                 node_timeout: match &service.discovery {
                     Discovery::Kubernetes(kubernetes) => kubernetes.node_timeout,
                     _ => Duration::ZERO,

@@ -4,7 +4,7 @@ use super::{TimerKind, deadline, part_of, runs, serf};
 use crate::core::{Address, Core, SlotId};
 use clock::{Duration, Instant};
 use engine::{Keyed, Stream};
-use model::{Datacenter as Settings, disruption};
+use model::Datacenter as Settings;
 use model::{FaultKind, Model, Place};
 
 /// A connection between agents is pinged at this interval, and closed if no response comes in time (yamux's defaults).
@@ -59,7 +59,6 @@ impl Datacenter {
         let is_machine = |place: Place| place.part().is_some_and(|part| part.service.is_none());
         let faults = model.faults.iter().enumerate();
         let machine_faults = faults.filter_map(|(number, fault)| match fault.kind {
-            _ if disruption(model, number).is_some() => None,
             FaultKind::Crash { place, .. } if is_machine(place) => Some((number, Process::Down)),
             FaultKind::Pause { place } if is_machine(place) => Some((number, Process::Frozen)),
             _ => None,

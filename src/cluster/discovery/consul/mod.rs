@@ -23,7 +23,7 @@ use datacenter::Datacenter;
 use engine::{Bits, Keyed};
 use lock::Lock;
 use model::Model;
-use model::{DiscoveryPreset, FailoverAgent, discovery_preset, failover_agent};
+use model::{DiscoveryPreset, FailoverAgent};
 
 pub(super) use watch::Watch;
 
@@ -44,8 +44,8 @@ impl Consul {
     /// `None` for a service that does not use it.
     pub(super) fn new(model: &Model, core: &Core, service: usize, key: u64) -> Option<Self> {
         let (settings, usage) = match (
-            discovery_preset(model, service),
-            failover_agent(model, service),
+            model.services[service].discovery_preset,
+            model.services[service].failover_agent(),
         ) {
             (Some(DiscoveryPreset::Consul(settings, check)), _) => {
                 (settings, Usage::Catalog(Catalog::new(check)))

@@ -1,8 +1,8 @@
 //! Observes every fact of a run and keeps its own counts, to check that every fact is possible.
 
 use clock::{Duration, Instant};
-use model::{Action, balancer_options, has_action};
-use model::{Discovery, FaultKind, Model, Scheduling, Threading};
+use model::Step;
+use model::{Discovery, Model, Scheduling, Threading};
 use policy::Outcome;
 use std::collections::BTreeMap;
 use stormglass_cluster::{
@@ -106,7 +106,7 @@ impl Ledger {
             let is_pause =
                 |fault: &model::Fault| matches!(fault.kind, model::FaultKind::Pause { .. });
             let pauses = model.faults.iter().any(is_pause)
-                || has_action(model, number, |step| matches!(step, Action::Pause(_)));
+                || model.has_step(number, |step| matches!(step, Step::Pause(_)));
             let revised = model.revisions.iter().filter(|it| it.service == number);
             let versions = Vec::from_iter(revised.map(|it| &it.settings).chain([service]));
             let workers = versions.iter().map(|it| it.workers).max().unwrap_or(0);
@@ -115,29 +115,29 @@ impl Ledger {
                 .iter()
                 .try_fold(0, |most, it| Some(it.queue_capacity?.max(most)));
             let bound = room.filter(|_| {
-                service.threading == Threading::Blocking && !pauses && !service.is_fair
+                service.threading == Threading::Blocking && !pauses && !service.server.is_fair
             });
             // Requests that wait for a leader are in the queue, too.
             let buffer = service.replication.as_ref().map(|r| r.failover_buffer);
             let buffer = buffer.map_or(0, |buffer| buffer.capacity);
             // With a quota, all workers may compute at the same time for a while.
-            let at_once = match service.quota {
+            let at_once = match service.server.quota {
                 Some(_) => workers,
                 None => (cores * f64::from(service.core_parts())) as u32,
             };
-            let has_preset = balancer_options(model, number).preset.is_some();
+            let has_preset = model.services[number].balancing.preset.is_some();
             Service {
                 most_queued: bound.map(|bound| (bound + buffer) * instances),
                 most_busy: at_once * instances,
-                most_held: match service.scheduling {
+                most_held: match service.server.scheduling {
                     Scheduling::Fcfs => 0,
                     Scheduling::ProcessorSharing { .. } => workers * instances,
                 },
                 queued: 0,
                 busy: 0,
-                degrades: service.degrade.is_some(),
+                degrades: service.admission.degrade.is_some(),
                 ejected: 0,
-                most_ejected: match service.outlier_ejection {
+                most_ejected: match service.balancing.outlier_ejection {
                     // Only a preset ejects the only instance.
                     Some(_) if instances > 1 || has_preset => callers * i64::from(instances),
                     _ => 0,
@@ -155,7 +155,7 @@ impl Ledger {
                 wasted: 0,
                 core_parts: service.core_parts(),
                 throttled: 0,
-                most_throttled: service.quota.map_or(0, |_| instances),
+                most_throttled: service.server.quota.map_or(0, |_| instances),
             }
         };
         Self {
@@ -168,20 +168,16 @@ impl Ledger {
             transactions: BTreeMap::new(),
             // Instances that get another version are down for a while, too.
             crashes: !model.deployments.is_empty()
-                || model
-                    .services
-                    .iter()
-                    .any(|s| s.autoscale.is_some() || s.liveness.is_some() || s.memory.is_some())
-                || (0..model.services.len()).any(|s| {
-                    model.service_options(s).recycle.is_some()
-                        || model.has_extension(s, |it| matches!(it, model::Extension::Crash))
+                || model.services.iter().any(|s| {
+                    s.autoscale.is_some()
+                        || s.lifecycle.liveness.is_some()
+                        || s.server.memory.is_some()
                 })
-                || model.faults.iter().any(|fault| {
-                    matches!(
-                        fault.kind,
-                        FaultKind::Crash { .. } | FaultKind::CrashLeader { .. }
-                    )
-                }),
+                || (0..model.services.len()).any(|s| {
+                    model.services[s].lifecycle.recycle.is_some()
+                        || model.has_step(s, |step| matches!(step, Step::Crash(_)))
+                })
+                || model.faults.iter().any(|fault| fault.kind.takes_down()),
             detaches: (model.revisions.iter().flat_map(|it| &it.policies))
                 .chain(&model.policies)
                 .flat_map(|policy| &policy.config.layers)

@@ -137,7 +137,7 @@ impl Means {
                     self.variance = (square(time) - time.mean_ns() * time.mean_ns()) / 1e12;
                 }
                 Step::Wait(time) => self.wait_ms += times * time.mean_ns() / 1e6,
-                Step::Fail(share) => self.failing += times * share,
+                Step::Fail(share, _) => self.failing += times * share,
                 Step::Call { target, .. } => {
                     let service = &model.services[target.service];
                     let name = format!(

@@ -2,7 +2,7 @@
 
 use super::object;
 use crate::common::imported;
-use model::{DisruptionBudget, ReconcilerSettings, reconciler_settings, stays_on_node};
+use model::{DisruptionBudget, ReconcilerSettings, stays_on_node};
 use model::{Model, Portion, Strategy};
 
 /// The model of a workload with these keys in its own specification and in that of its pods, beside other objects.
@@ -21,12 +21,12 @@ fn model(kind: &str, spec: &str, pod: &str, others: &str) -> Model {
 }
 
 fn settings(kind: &str, spec: &str) -> ReconcilerSettings {
-    reconciler_settings(&model(kind, spec, "", ""), 0)
+    model(kind, spec, "", "").services[0].lifecycle.reconciler
 }
 
 #[test]
 fn each_kind_has_its_strategy() {
-    let bounds = |kind, spec| match settings(kind, spec).strategy.unwrap().0 {
+    let bounds = |kind, spec| match settings(kind, spec).strategy.unwrap() {
         Strategy::RollingUpdate {
             max_surge,
             max_unavailable,
@@ -81,7 +81,10 @@ fn a_budget_belongs_to_the_pods_that_it_selects() {
         );
         let expected = selects.then_some(DisruptionBudget::MinAvailable(Portion::Share(0.5)));
         assert_eq!(
-            reconciler_settings(&model("Deployment", "", "", &budget), 0).budget,
+            model("Deployment", "", "", &budget).services[0]
+                .lifecycle
+                .reconciler
+                .budget,
             expected,
             "{selector}"
         );
@@ -102,7 +105,9 @@ fn a_toleration_begins_when_the_node_is_found_unreachable() {
     let brief =
         tolerating("key: node.kubernetes.io/unreachable, effect: NoExecute, tolerationSeconds: 30");
     assert_eq!(
-        reconciler_settings(&brief, 0)
+        brief.services[0]
+            .lifecycle
+            .reconciler
             .reschedule_after
             .unwrap()
             .as_secs_f64(),

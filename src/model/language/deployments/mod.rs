@@ -10,7 +10,6 @@ use crate::language::reader::Reader;
 use crate::language::shape::record;
 use crate::syntax::problem::Span;
 use crate::types::{Deployment, Service, ServiceId, Strategy};
-use crate::{DeploymentOptions, StrategyOptions};
 use clock::{Duration, Instant};
 pub(crate) use rollback::{RollbackShape, resolve_config_rollback};
 use rollback::{no_rollback, resolve_rollback};
@@ -79,40 +78,43 @@ pub(crate) fn resolve(
             cx.problem(rollback.span, "a restart has no version to roll back")
                 .help("add a `change`, such as `change: {slow: 1}`, or remove `rollback`");
         }
-        let own = cx
-            .options
-            .services
-            .get(service)
-            .cloned()
-            .unwrap_or_default();
-        let stated = (shape.strategy.as_ref()).map(|strategy| resolve_strategy(strategy, &own, cx));
-        let (strategy, options) = (stated.or(own.reconciler.strategy))
-            .unwrap_or((Strategy::AllAtOnce, StrategyOptions::default()));
+        let own = services.get(service);
+        let reconciler = own.map(|own| own.lifecycle.reconciler).unwrap_or_default();
+        let is_stateful = own.and_then(|own| own.is_stateful);
+        let stated = (shape.strategy.as_ref())
+            .map(|strategy| resolve_strategy(strategy, is_stateful, reconciler.min_ready, cx));
+        let strategy = stated
+            .or(reconciler.strategy)
+            .unwrap_or(Strategy::AllAtOnce);
         let span = (shape.strategy.as_ref()).map_or(shape.service.span, |key| key.span);
         strategy::check_can_surge(service, (strategy, span), names, cx);
-        if options.traffic.is_some() && cx.problems.is_empty() {
+        if matches!(
+            strategy,
+            Strategy::Canary {
+                traffic: Some(_),
+                ..
+            }
+        ) && cx.problems.is_empty()
+        {
             check_can_split(&services[service], span, cx);
         }
         let never_ready = shape.change.as_ref().and_then(|change| change.never_ready);
-        cx.options.deployments.push(DeploymentOptions {
-            strategy: options,
-            rollback_after,
-            is_never_ready: never_ready.is_some_and(|key| key.value),
-        });
         if let Some(change) = shape.change {
             versions.push(version(service, change.value, names, cx));
         }
         let number = versions.iter().filter(|v| v.service == service).count() as u32;
         let rollback = shape.rollback.map(|rollback| rollback.value);
-        cx.options.events.deployments.push(position);
+        cx.events.deployments.push(position);
         deployments.push(Deployment {
             service,
             version: number,
             restart,
             at,
             strategy,
+            rollback_after,
+            is_never_ready: never_ready.is_some_and(|key| key.value),
             rollback: rollback.map_or_else(no_rollback, |rollback| {
-                let has_deadline = own.reconciler.progress_deadline.is_some();
+                let has_deadline = reconciler.progress_deadline.is_some();
                 resolve_rollback(rollback, has_deadline, names, cx)
             }),
         });
@@ -124,9 +126,9 @@ pub(crate) fn resolve(
 fn check_can_split(service: &Service, at: Span, cx: &mut Reader<'_>) {
     let obstacles = [
         (service.has_leader(), "replication"),
-        (service.connections.is_some(), "per_connection"),
-        (service.shard_size.is_some(), "shuffle_shard"),
-        (service.slow_start.is_some(), "slow_start"),
+        (service.balancing.connections.is_some(), "per_connection"),
+        (service.balancing.shard_size.is_some(), "shuffle_shard"),
+        (service.balancing.slow_start.is_some(), "slow_start"),
     ];
     if let Some((_, key)) = obstacles.iter().find(|(applies, _)| *applies) {
         let message = format!("a canary's `traffic` does not work for a service with `{key}`");

@@ -1,6 +1,5 @@
 //! `strategy`: in which order the instances of a service are replaced.
 
-use crate::StrategyOptions;
 use crate::language::defs::Defs;
 use crate::language::names::Names;
 use crate::language::quantity::{Count, PositiveDuration, PositiveRatio};
@@ -9,7 +8,7 @@ use crate::language::shape::{choice, record};
 use crate::syntax::problem::Span;
 use crate::syntax::quantity::parse_percent;
 use crate::syntax::tree::Node;
-use crate::types::{Portion, ServiceId, ServiceOptions, Strategy};
+use crate::types::{Portion, ServiceId, Strategy};
 use clock::Duration;
 use serde_json::Value as Json;
 
@@ -109,35 +108,31 @@ impl Value for Portion {
     }
 }
 
-/// The strategy for a service with these options.
+/// The strategy for a service, whose `stateful` and `rollout.min_ready` are its defaults.
 pub(crate) fn resolve_strategy(
     shape: &StrategyShape,
-    own: &ServiceOptions,
+    is_stateful: Option<bool>,
+    min_ready: Duration,
     cx: &mut Reader<'_>,
-) -> (Strategy, StrategyOptions) {
-    let mut options = StrategyOptions::default();
-    let strategy = match shape {
+) -> Strategy {
+    match shape {
         StrategyShape::AllAtOnce => Strategy::AllAtOnce,
-        StrategyShape::Rolling(rolling) => {
-            let strategy = resolve_rolling(rolling, own.reconciler.min_ready, cx);
-            let ordered = rolling.ordered.map(|key| key.value).or(own.is_stateful);
-            options.is_ordered =
-                ordered == Some(true) && matches!(strategy, Strategy::Rolling { .. });
-            strategy
-        }
-        StrategyShape::Canary(canary) => {
-            options.traffic = canary.traffic.as_ref().map(|share| share.0);
-            Strategy::Canary {
-                share: canary.share.0,
-                watch: canary.r#for.0,
-            }
-        }
+        StrategyShape::Rolling(rolling) => resolve_rolling(rolling, is_stateful, min_ready, cx),
+        StrategyShape::Canary(canary) => Strategy::Canary {
+            share: canary.share.0,
+            watch: canary.r#for.0,
+            traffic: canary.traffic.as_ref().map(|share| share.0),
+        },
         StrategyShape::BlueGreen => Strategy::BlueGreen,
-    };
-    (strategy, options)
+    }
 }
 
-fn resolve_rolling(shape: &RollingShape, min_ready: Duration, cx: &mut Reader<'_>) -> Strategy {
+fn resolve_rolling(
+    shape: &RollingShape,
+    is_stateful: Option<bool>,
+    min_ready: Duration,
+    cx: &mut Reader<'_>,
+) -> Strategy {
     let beside = [
         ("max_surge", shape.max_surge.span()),
         ("max_unavailable", shape.max_unavailable.span()),
@@ -147,6 +142,7 @@ fn resolve_rolling(shape: &RollingShape, min_ready: Duration, cx: &mut Reader<'_
         return Strategy::Rolling {
             batch: shape.batch.plain().unwrap_or(1),
             pause: shape.pause.plain().unwrap_or_default(),
+            is_ordered: shape.ordered.map(|key| key.value).or(is_stateful) == Some(true),
         };
     };
     let in_place = [

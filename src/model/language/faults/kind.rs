@@ -231,22 +231,27 @@ record! {
 
 /// What goes wrong, except for a bad configuration.
 pub(super) fn resolve(fault: FaultShape, names: &Names, cx: &mut Reader<'_>) -> Option<FaultKind> {
-    let down = |place, mode| match place {
-        Place::Instance(service, Place::LEADER) => FaultKind::CrashLeader { service, mode },
-        place => FaultKind::Crash { place, mode },
-    };
     if let Some(crash) = fault.crash {
-        return Some(down(crash.keys().resolve(names, cx)?, crash.mode.value));
+        let (mode, only_server) = (*crash.mode, *crash.only_server);
+        return Some(match crash.keys().resolve(names, cx)? {
+            Place::Instance(service, Place::LEADER) => FaultKind::CrashLeader {
+                service,
+                mode,
+                only_server,
+            },
+            place => FaultKind::Crash { place, mode },
+        });
     }
     if let Some(stop) = fault.stop {
-        return Some(down(stop.keys().resolve(names, cx)?, CrashMode::Refuse));
+        let (place, is_replaced) = (stop.keys().resolve(names, cx)?, *stop.replace);
+        return Some(FaultKind::Stop { place, is_replaced });
     }
     if let Some(drain) = fault.drain {
         let place = match &drain.node {
             Some(node) => names.place(node, &[PlaceKind::Node], cx),
             None => names.place(drain.zone.as_ref()?, &[PlaceKind::Zone], cx),
         };
-        return Some(down(place?, CrashMode::Refuse));
+        return Some(FaultKind::Drain { place: place? });
     }
     if let Some(pause) = fault.pause {
         let place = pause.keys().resolve(names, cx)?;
@@ -265,7 +270,11 @@ pub(super) fn resolve(fault: FaultShape, names: &Names, cx: &mut Reader<'_>) -> 
     }
     if let Some(errors) = fault.errors {
         let (place, ratio) = (errors.keys().resolve(names, cx)?, errors.ratio.0);
-        return Some(FaultKind::Errors { place, ratio });
+        return Some(FaultKind::Errors {
+            place,
+            ratio,
+            outcome: *errors.with,
+        });
     }
     if let Some(Spanned { value, .. }) = fault.latency {
         let (from, to) = ends(&value.from, &value.to, names, cx)?;
@@ -275,7 +284,12 @@ pub(super) fn resolve(fault: FaultShape, names: &Names, cx: &mut Reader<'_>) -> 
     if let Some(loss) = fault.loss {
         let (from, to) = ends(&loss.from, &loss.to, names, cx)?;
         let ratio = loss.ratio.0;
-        return Some(FaultKind::Loss { from, to, ratio });
+        return Some(FaultKind::Loss {
+            from,
+            to,
+            ratio,
+            tcp_timeout: loss.retransmit.0,
+        });
     }
     if let Some(partition) = fault.partition {
         let mut groups = Vec::new();
@@ -284,7 +298,10 @@ pub(super) fn resolve(fault: FaultShape, names: &Names, cx: &mut Reader<'_>) -> 
             let places = places.filter_map(|place| end(place, names, cx));
             groups.push(places.collect());
         }
-        return Some(FaultKind::Partition { groups });
+        return Some(FaultKind::Partition {
+            groups,
+            tcp_timeout: partition.retransmit.0,
+        });
     }
     let surge = fault.surge?;
     Some(FaultKind::Surge {

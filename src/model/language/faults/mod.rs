@@ -4,12 +4,12 @@ mod kind;
 mod place;
 mod retransmit;
 
+use crate::FailoverAgent;
 use crate::language::config::BadPush;
 use crate::language::names::Names;
 use crate::language::reader::{List, OptionalKey, Reader, Spanned};
 use crate::syntax::problem::Span;
-use crate::types::{CrashMode, Each, Fault, FaultKind, Machines, Occurrence, Part, Place};
-use crate::{Disruption, FailoverAgent};
+use crate::types::{CrashMode, Each, Fault, FaultKind, Machines, Occurrence, Part, Place, Service};
 use clock::{Duration, Instant};
 pub(crate) use kind::FaultShape;
 
@@ -21,6 +21,7 @@ const KILL: Duration = Duration::from_millis(1);
 pub(crate) fn resolve(
     faults: List<FaultShape>,
     machines: &Machines,
+    services: &[Service],
     names: &Names,
     cx: &mut Reader<'_>,
 ) -> (Vec<Fault>, Vec<BadPush>) {
@@ -29,18 +30,8 @@ pub(crate) fn resolve(
     for mut fault in faults.0 {
         let mut when = occurrence(&mut fault);
         let only_server = fault.crash.as_ref().map(|crash| crash.only_server);
-        let outcome = fault.errors.as_ref().map(|errors| *errors.with);
-        if let Some(outcome) = outcome.filter(|it| *it != policy::Outcome::Error) {
-            cx.options.error_outcomes.insert(resolved.len(), outcome);
-        }
-        let of_loss = fault.loss.as_ref().and_then(|loss| loss.retransmit.0);
-        if let Some(timeout) = of_loss.or_else(|| fault.partition.as_ref()?.retransmit.0) {
-            cx.options.tcp_timeouts.insert(resolved.len(), timeout);
-        }
-        let (each, drain) = (fault.each.span(), fault.drain.span());
-        if let Some(disruption) = disruption(&fault, &mut when, cx) {
-            cx.options.disruptions.insert(resolved.len(), disruption);
-        }
+        let drain = fault.drain.span();
+        let each = fault.each;
         let kind = match fault.config.take() {
             Some(Spanned { value, span }) => {
                 let label = value.set.label();
@@ -61,18 +52,32 @@ pub(crate) fn resolve(
             }
             None => kind::resolve(fault, names, cx),
         };
+        if let Some(each) =
+            each.filter(|each| drain.is_some() && !matches!(**each, Each::Node | Each::Zone))
+        {
+            cx.problem(each.span, "a drain empties whole nodes")
+                .help("use `each: node`, or `stop` for single instances");
+        }
         if let (Some(drain), Some(kind)) = (drain, &kind) {
             check_drain(drain, kind, machines, cx);
         }
         if let (Some(each), Some(kind)) = (each, &kind) {
-            check_each(each, kind, cx);
+            check_each(each.span, kind, cx);
         }
         if let (Some(Spanned { value: true, span }), Some(kind)) = (only_server, &kind) {
-            check_only_server(span, kind, cx);
-            cx.options.server_crashes.push(resolved.len());
-            if let Some(Occurrence::Once { lasts, .. }) = &mut when {
-                lasts.get_or_insert(KILL);
+            check_only_server(span, kind, services, cx);
+        }
+        if let Some(
+            FaultKind::CrashLeader {
+                only_server: true, ..
             }
+            | FaultKind::Stop {
+                is_replaced: true, ..
+            },
+        ) = kind
+            && let Some(Occurrence::Once { lasts, .. }) = &mut when
+        {
+            lasts.get_or_insert(KILL);
         }
         if let (Some(when), Some(kind)) = (when, kind) {
             resolved.push(Fault { when, kind });
@@ -95,28 +100,6 @@ fn occurrence(fault: &mut FaultShape) -> Option<Occurrence> {
     })
 }
 
-/// What a `stop` or a `drain` does. Reports times that do not go with that.
-fn disruption(
-    fault: &FaultShape,
-    when: &mut Option<Occurrence>,
-    cx: &mut Reader<'_>,
-) -> Option<Disruption> {
-    if fault.drain.is_some() {
-        if let Some(each) = (fault.each).filter(|each| !matches!(**each, Each::Node | Each::Zone)) {
-            cx.problem(each.span, "a drain empties whole nodes")
-                .help("use `each: node`, or `stop` for single instances");
-        }
-        return Some(Disruption::Drain);
-    }
-    if !*fault.stop.as_ref()?.replace {
-        return Some(Disruption::Stop);
-    }
-    if let Some(Occurrence::Once { lasts, .. }) = when {
-        lasts.get_or_insert(KILL);
-    }
-    Some(Disruption::Delete)
-}
-
 /// Reports a drain of nodes whose instances cannot move.
 fn check_drain(at: Span, kind: &FaultKind, machines: &Machines, cx: &mut Reader<'_>) {
     let size = (kind.place()).and_then(|place| machines.sizes.get(place.part()?.zone?));
@@ -127,15 +110,16 @@ fn check_drain(at: Span, kind: &FaultKind, machines: &Machines, cx: &mut Reader<
 }
 
 /// Reports `only_server` where no agent would restart the server.
-fn check_only_server(at: Span, kind: &FaultKind, cx: &mut Reader<'_>) {
+fn check_only_server(at: Span, kind: &FaultKind, services: &[Service], cx: &mut Reader<'_>) {
     let service = match kind {
         FaultKind::CrashLeader {
             service,
             mode: CrashMode::Refuse,
-        } => cx.options.services.get(*service),
+            ..
+        } => services.get(*service),
         _ => None,
     };
-    let agent = service.and_then(|options| options.failover_agent);
+    let agent = service.and_then(Service::failover_agent);
     if cx.problems.is_empty() && !matches!(agent, Some(FailoverAgent::Patroni { .. })) {
         cx.problem(at, "`only_server` needs the `leader` of a service with `preset: patroni`, and `mode: refuse`")
             .help("remove it, and give the time until the restart with `for`");

@@ -28,7 +28,7 @@ use crate::language::reader::{
 };
 use crate::language::shape::{choice, record, words};
 use crate::syntax::problem::Span as TextSpan;
-use crate::types::options::FallbackCall;
+use crate::types::FallbackCall;
 use crate::types::{Distribution, Policy};
 use clock::Duration;
 use policy::config::{
@@ -304,7 +304,7 @@ fn resolve_layer(
                         .as_ref()
                         .is_none_or(|degraded| degraded.value),
                 };
-                config.call = Some(index_of(call, &mut cx.options.fallback_calls));
+                config.call = Some(index_of(call, &mut cx.fallback_calls));
             }
             LayerConfig::Fallback(config)
         }

@@ -12,14 +12,12 @@ use crate::language::reader::{
     List, NamedMap, Nullable, OptionalKey, Reader, ShortOrMap, Spanned, apply_keys,
 };
 use crate::language::shape::{choice, record, words};
-use crate::types::queue_settings::QueueSettings;
 use crate::types::{
-    Distribution, MessageQueue, QueueId, QueueOptions, Redelivery, Service, Sharing, Target,
-    WhenFull,
+    Distribution, MessageQueue, QueueId, Redelivery, Service, Sharing, Target, WhenFull,
 };
 use clock::Duration;
 use polls::{FetchShape, set_polls};
-use presets::{Preset, constant, default_settings, defaults};
+use presets::{Preset, constant, defaults};
 use producer::{ProducerShape, set_producer};
 use replicas::{ReplicasShape, set_replicas};
 use sharing::{SharingShape, set_sharing};
@@ -213,18 +211,18 @@ pub(crate) fn resolve(
             }
         }
     }
-    weigh_neighbours(&mut queues, cx);
+    weigh_neighbours(&mut queues);
     queues
 }
 
 /// Gives a weight of 1 to the queues without one that share consumers with a queue that has one.
-fn weigh_neighbours(queues: &mut [MessageQueue], cx: &Reader<'_>) {
+fn weigh_neighbours(queues: &mut [MessageQueue]) {
     let mut todo = Vec::from_iter((0..queues.len()).filter(|&at| queues[at].weight.is_some()));
     while let Some(weighed) = todo.pop() {
         for at in 0..queues.len() {
             let queue = &queues[at];
             if queue.weight.is_none()
-                && cx.options.queues[&queue.name].poll_every.is_none()
+                && queue.poll_every.is_none()
                 && queue.sharing == Sharing::Competing
                 && queue.shares_consumers(&queues[weighed])
             {
@@ -294,16 +292,16 @@ fn queue(
         queue.dead_letter = Some(names.queue(word, cx)?);
     }
     apply_keys!(shape => queue: partitions, when_full, prefetch, max_deliveries, polls);
-    let mut settings = default_settings(preset);
+
     if let Some(replicas) = shape.replicas.take().filter(|_| cx.clean_since(before)) {
         let broker = match broker {
             Some(broker) => Some(services.get(broker)?),
             None => None,
         };
-        set_replicas(&mut settings.replicas, replicas, broker, cx);
+        set_replicas(&mut queue.replicas, replicas, broker, cx);
     }
     if let Some(sharing) = shape.sharing.take() {
-        set_sharing(&mut queue, &mut settings.poll_loop, sharing.value, cx);
+        set_sharing(&mut queue, sharing.value, cx);
     }
     if let Some(capacity) = shape.capacity {
         queue.capacity = capacity.0.map(|capacity| capacity.0.into());
@@ -337,7 +335,7 @@ fn queue(
             .help(format!("write `sharing: competing`, or remove `{key}`"));
         }
     }
-    set_polls(&mut queue, &mut settings.poll_loop, &shape, cx);
+    set_polls(&mut queue, &shape, cx);
     if let Some(time) = shape.expire_after {
         queue.expire_after = time.0.map_or(Duration::MAX, |time| time.0);
     }
@@ -350,30 +348,20 @@ fn queue(
         )
         .help("add one of them, such as `max_deliveries: 5`");
     }
-    set_delivery(&mut queue, settings, shape, cx);
+    set_delivery(&mut queue, shape, cx);
     cx.clean_since(before).then_some(queue)
 }
 
 /// The settings of redelivery, of the producer and of the log.
-fn set_delivery(
-    queue: &mut MessageQueue,
-    mut settings: QueueSettings,
-    shape: MessageQueueShape,
-    cx: &mut Reader<'_>,
-) {
-    apply_keys!(shape => queue: count_rejected, force, deduplicate_for, poison);
-    set_producer(
-        &mut queue.producer,
-        &mut settings,
-        shape.producer.as_deref(),
-        cx,
-    );
-    apply_keys!(shape => settings: message_size);
-    if let (Some(span), false, None) = (shape.message_size.span(), queue.polls, settings.batching) {
+fn set_delivery(queue: &mut MessageQueue, shape: MessageQueueShape, cx: &mut Reader<'_>) {
+    apply_keys!(shape => queue: count_rejected, force, deduplicate_for, poison, message_size);
+    set_producer(queue, shape.producer.as_deref(), cx);
+
+    if let (Some(span), false, None) = (shape.message_size.span(), queue.polls, queue.batching) {
         cx.problem(span, "`message_size` only matters for batches and fetches")
             .help("add `polls: true` or `producer.delivery_timeout`, or remove `message_size`");
     }
-    settings.is_pulled |= shape.poll_every.is_some();
+    queue.is_pulled |= shape.poll_every.is_some();
     let session = match queue.sharing {
         Sharing::Exclusive { session, .. } if queue.polls || !session.is_zero() => Some(session),
         _ => None,
@@ -386,15 +374,10 @@ fn set_delivery(
         .help("set `sharing.exclusive.session`, and remove `heartbeat_timeout`");
     }
     let timeout = session.or(shape.heartbeat_timeout.map(|it| it.0));
-    settings.heartbeat_timeout = timeout.unwrap_or(settings.heartbeat_timeout);
-    let options = QueueOptions {
-        settings,
-        poison_crashes: *shape.poison_crashes,
-        same_draws: *shape.same_draws,
-        poll_every: shape.poll_every.map(|it| it.0),
-        purge_at: shape.purge_at.map(|it| it.0),
-    };
-    cx.options.queues.insert(queue.name.clone(), options);
+    queue.heartbeat_timeout = timeout.unwrap_or(queue.heartbeat_timeout);
+    (queue.poison_crashes, queue.same_draws) = (*shape.poison_crashes, *shape.same_draws);
+    queue.poll_every = shape.poll_every.map(|it| it.0);
+    queue.purge_at = shape.purge_at.map(|it| it.0);
     if let Some(redelivery) = shape.redelivery {
         queue.redelivery = resolve_redelivery(redelivery.value, cx);
         queue.redeliver_at_timeout = false;

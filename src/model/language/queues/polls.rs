@@ -4,7 +4,6 @@ use super::MessageQueueShape;
 use crate::language::quantity::{Bytes, PositiveDuration};
 use crate::language::reader::{OptionalKey, Reader, Spanned, apply_keys};
 use crate::language::shape::record;
-use crate::types::queue_settings::PollLoop;
 use crate::types::{MessageQueue, Sharing};
 use clock::Duration;
 
@@ -32,12 +31,7 @@ record! {
 }
 
 /// Absent keys keep the values of the preset.
-pub(super) fn set_polls(
-    queue: &mut MessageQueue,
-    poll_loop: &mut PollLoop,
-    shape: &MessageQueueShape,
-    cx: &mut Reader<'_>,
-) {
+pub(super) fn set_polls(queue: &mut MessageQueue, shape: &MessageQueueShape, cx: &mut Reader<'_>) {
     let is_exclusive = queue.sharing != Sharing::Competing;
     if let Some(polls) = shape.polls.filter(|polls| polls.value && !is_exclusive) {
         cx.problem(
@@ -68,17 +62,17 @@ pub(super) fn set_polls(
         }
     }
     apply_keys!(shape => queue: commit_interval);
-    apply_keys!(shape => poll_loop: commit_each);
-    if poll_loop.commit_each {
+    queue.poll_loop.commit_each = shape.commit_each.is_some_and(|key| key.value);
+    if queue.poll_loop.commit_each {
         queue.commit_interval = Duration::ZERO;
         if let Some(span) = commit_interval.span() {
             cx.problem(span, "`commit_interval` does not work with `commit_each`")
                 .help("remove one of them");
         }
     }
-    poll_loop.concurrency = shape.concurrency.plain();
+    queue.poll_loop.concurrency = shape.concurrency.plain();
     if let Some(keys) = &shape.fetch {
-        let fetch = &mut poll_loop.fetch;
+        let fetch = &mut queue.poll_loop.fetch;
         apply_keys!(keys => fetch: max_wait, min_size, max_size, timeout);
     }
 }

@@ -1,9 +1,7 @@
 //! The usual settings of message queues, and those of some products.
 
 use crate::language::shape::choice;
-use crate::types::queue_settings::{
-    Acks, BatchingProducer, Fetching, Partitioner, PollLoop, QueueSettings, Replicas,
-};
+use crate::types::{Acks, BatchingProducer, Fetching, Partitioner, PollLoop, Replicas};
 use crate::types::{
     Distribution, MessageQueue, Producer, RebalanceProtocol, Redelivery, Sharing, WhenFull,
 };
@@ -57,6 +55,37 @@ pub(super) fn defaults(preset: Option<Preset>, workers: u32) -> MessageQueue {
         poison: 0.0,
         is_fair: false,
         weight: None,
+        poison_crashes: false,
+        same_draws: false,
+        purge_at: None,
+        poll_every: None,
+        is_kafka: matches!(preset, Some(Preset::Kafka)),
+        acks: Acks::All,
+        batching: None,
+        // These times and sizes are those of Kafka 4.3, whose keys docs/kafka.md names. The size of a message is an assumption.
+        message_size: 200,
+        replicas: Replicas {
+            count: 1,
+            min_in_sync: 1,
+            session: Duration::from_secs(9),
+            heartbeat: Duration::from_secs(2),
+            max_lag: Duration::from_secs(30),
+            unclean_election: false,
+            restore_every: None,
+        },
+        poll_loop: PollLoop {
+            heartbeat: Duration::from_secs(3),
+            fetch: Fetching {
+                max_wait: Duration::ZERO,
+                min_size: 1,
+                max_size: 1 << 20,
+                timeout: Duration::from_secs(30),
+            },
+            ..PollLoop::default()
+        },
+        deletes_acknowledged: matches!(preset, Some(Preset::Sqs | Preset::Rabbitmq)),
+        is_pulled: matches!(preset, Some(Preset::Sqs)),
+        heartbeat_timeout: Duration::from_secs(60),
     };
     match preset {
         None => own,
@@ -91,6 +120,18 @@ pub(super) fn defaults(preset: Option<Preset>, workers: u32) -> MessageQueue {
                 idempotent: true,
                 wait: true,
             },
+            batching: Some(KAFKA_PRODUCER),
+            replicas: Replicas {
+                restore_every: Some(Duration::from_secs(300)),
+                ..own.replicas
+            },
+            poll_loop: PollLoop {
+                fetch: Fetching {
+                    max_wait: Duration::from_millis(500),
+                    ..own.poll_loop.fetch
+                },
+                ..own.poll_loop
+            },
             ..own
         },
         // Quorum queues: consumer_timeout 30 min; delivery-limit 20, and a message is a dead letter once it
@@ -102,6 +143,13 @@ pub(super) fn defaults(preset: Option<Preset>, workers: u32) -> MessageQueue {
             max_deliveries: Some(21),
             count_rejected: false,
             when_full: WhenFull::DropOldest,
+            acks: Acks::Majority,
+            // Raft, whose failure detector looks every 5 s (raft.adaptive_failure_detector.poll_interval).
+            replicas: Replicas {
+                session: Duration::from_secs(5),
+                heartbeat: Duration::ZERO,
+                ..own.replicas
+            },
             ..own
         },
     }
@@ -116,53 +164,6 @@ pub(super) const KAFKA_PRODUCER: BatchingProducer = BatchingProducer {
     max_backoff: Duration::from_secs(1),
     partitioner: Partitioner::Key,
 };
-
-/// The further settings. Times and sizes are those of Kafka 4.3, whose keys docs/kafka.md names. The size of a message is
-/// an assumption.
-pub(super) fn default_settings(preset: Option<Preset>) -> QueueSettings {
-    let mut settings = QueueSettings {
-        message_size: 200,
-        replicas: Replicas {
-            count: 1,
-            min_in_sync: 1,
-            session: Duration::from_secs(9),
-            heartbeat: Duration::from_secs(2),
-            max_lag: Duration::from_secs(30),
-            unclean_election: false,
-            restore_every: None,
-        },
-        poll_loop: PollLoop {
-            heartbeat: Duration::from_secs(3),
-            fetch: Fetching {
-                max_wait: Duration::ZERO,
-                min_size: 1,
-                max_size: 1 << 20,
-                timeout: Duration::from_secs(30),
-            },
-            ..PollLoop::default()
-        },
-        deletes_acknowledged: matches!(preset, Some(Preset::Sqs | Preset::Rabbitmq)),
-        is_pulled: matches!(preset, Some(Preset::Sqs)),
-        heartbeat_timeout: Duration::from_secs(60),
-        ..QueueSettings::default()
-    };
-    match preset {
-        None | Some(Preset::Sqs) => {}
-        Some(Preset::Kafka) => {
-            settings.is_kafka = true;
-            settings.batching = Some(KAFKA_PRODUCER);
-            settings.poll_loop.fetch.max_wait = Duration::from_millis(500);
-            settings.replicas.restore_every = Some(Duration::from_secs(300));
-        }
-        // Raft, whose failure detector looks every 5 s (raft.adaptive_failure_detector.poll_interval).
-        Some(Preset::Rabbitmq) => {
-            settings.acks = Acks::Majority;
-            settings.replicas.session = Duration::from_secs(5);
-            settings.replicas.heartbeat = Duration::ZERO;
-        }
-    }
-    settings
-}
 
 pub(super) const fn constant(delay: Duration) -> Redelivery {
     Redelivery {

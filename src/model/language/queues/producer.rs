@@ -4,8 +4,7 @@ use super::presets::KAFKA_PRODUCER;
 use crate::language::quantity::{Bytes, Count, PositiveDuration};
 use crate::language::reader::{Nullable, OptionalKey, Reader, apply_keys};
 use crate::language::shape::{record, words};
-use crate::types::Producer;
-use crate::types::queue_settings::{Acks, BatchingProducer, Partitioner, QueueSettings};
+use crate::types::{Acks, BatchingProducer, Partitioner};
 use clock::Duration;
 
 record! {
@@ -79,28 +78,28 @@ words! {
 
 /// Absent keys keep the values of the preset.
 pub(super) fn set_producer(
-    producer: &mut Producer,
-    settings: &mut QueueSettings,
+    queue: &mut crate::types::MessageQueue,
     keys: Option<&ProducerShape>,
     cx: &mut Reader<'_>,
 ) {
+    let producer = &mut queue.producer;
     if let Some(timeout) = keys.and_then(|keys| keys.delivery_timeout) {
-        settings.batching = timeout.0.map(|timeout| BatchingProducer {
+        queue.batching = timeout.0.map(|timeout| BatchingProducer {
             delivery_timeout: timeout.0,
             ..KAFKA_PRODUCER
         });
     }
-    if settings.batching.is_some() {
+    if queue.batching.is_some() {
         producer.retries = u32::MAX;
     }
     let Some(keys) = keys else { return };
     apply_keys!(keys => producer: timeout, retries, idempotent, wait);
-    apply_keys!(keys => settings: acks);
-    if let Some(batching) = &mut settings.batching {
+    apply_keys!(keys => queue: acks);
+    if let Some(batching) = &mut queue.batching {
         apply_keys!(keys => batching: linger, batch_size, backoff, max_backoff, partitioner);
         return;
     }
-    producer.wait &= settings.acks != Acks::None;
+    producer.wait &= queue.acks != Acks::None;
     for (key, span) in [
         ("linger", keys.linger.span()),
         ("batch_size", keys.batch_size.span()),

@@ -3,8 +3,8 @@
 use crate::language::quantity::{Count, PositiveDuration};
 use crate::language::reader::{Nullable, Reader, ShortOrMap, Spanned, apply_keys};
 use crate::language::shape::record;
+use crate::types::Replicas;
 use crate::types::Service;
-use crate::types::queue_settings::Replicas;
 use clock::Duration;
 
 /// Their number, or all settings.

@@ -2,7 +2,6 @@
 
 use crate::language::reader::{OptionalKey, Reader, ShortOrMap};
 use crate::language::shape::{choice, record};
-use crate::types::queue_settings::PollLoop;
 use crate::types::{MessageQueue, RebalanceProtocol, Sharing};
 use clock::Duration;
 
@@ -66,12 +65,7 @@ choice! {
 }
 
 /// Sets the sharing of a queue. Absent keys keep the values of its preset.
-pub(super) fn set_sharing(
-    queue: &mut MessageQueue,
-    poll_loop: &mut PollLoop,
-    shape: SharingShape,
-    cx: &mut Reader<'_>,
-) {
+pub(super) fn set_sharing(queue: &mut MessageQueue, shape: SharingShape, cx: &mut Reader<'_>) {
     let SharingShape::Exclusive(keys) = shape else {
         queue.sharing = Sharing::Competing;
         return;
@@ -97,7 +91,7 @@ pub(super) fn set_sharing(
                     queue.rebalance_protocol = RebalanceProtocol::Cooperative;
                 }
                 if key.value == ProtocolShape::Consumer {
-                    poll_loop.broker_assigns = true;
+                    queue.poll_loop.broker_assigns = true;
                     needs_polls = Some(("protocol: consumer", key.span));
                 }
             }
@@ -114,12 +108,12 @@ pub(super) fn set_sharing(
         }
     }
     queue.sharing = Sharing::Exclusive { rebalance, session };
-    let usual = if poll_loop.broker_assigns {
+    let usual = if queue.poll_loop.broker_assigns {
         CONSUMER_PROTOCOL_HEARTBEAT
     } else {
         rebalance
     };
-    poll_loop.heartbeat = heartbeat.plain().unwrap_or(usual);
+    queue.poll_loop.heartbeat = heartbeat.plain().unwrap_or(usual);
     if let Some((key, span)) = needs_polls.filter(|_| !queue.polls) {
         cx.problem(span, format!("`{key}` needs consumers that poll"))
             .help(format!("add `polls: true` to the queue, or remove `{key}`"));

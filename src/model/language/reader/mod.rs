@@ -12,7 +12,7 @@ use crate::syntax::files::Files;
 use crate::syntax::problem::{Problem, Span};
 use crate::syntax::report::DiagnosticKind;
 use crate::syntax::tree::{Node, NodeKind};
-use crate::types::{Distribution, ModelOptions, ServiceOptions, StepOptions};
+use crate::types::{Distribution, FallbackCall, Variable};
 pub(crate) use collections::{List, NamedMap, Nullable, ShortOrMap, WithKeySpans, is_name};
 pub(crate) use optional::{OptionalKey, Plain, apply_keys};
 use policy::custom::Registry;
@@ -56,16 +56,15 @@ pub(crate) struct Reader<'a> {
     pub(crate) burn_rates: Vec<Span>,
     /// Whether the model is read again, with changes that are made while it runs.
     pub(crate) is_revision: bool,
-    /// The options of the service that is being read.
-    pub(crate) service: ServiceOptions,
-    /// The options of the steps since the current handler began.
-    pub(crate) step_options: Vec<StepOptions>,
-    /// The same for their extensions.
-    pub(crate) extensions: Vec<Option<crate::types::Extension>>,
+
     /// The names of the policies that have a `fallback`.
     pub(crate) policies_with_fallback: Vec<String>,
-    /// The options read so far.
-    pub(crate) options: ModelOptions,
+    /// The calls that fallbacks make, each once.
+    pub(crate) fallback_calls: Vec<FallbackCall>,
+    /// The variables of the model.
+    pub(crate) variables: Vec<Variable>,
+    /// How the events are written.
+    pub(crate) events: crate::types::timeline::WrittenEvents,
 }
 
 impl<'a> Reader<'a> {
@@ -86,11 +85,12 @@ impl<'a> Reader<'a> {
             policy_spans: Vec::new(),
             burn_rates: Vec::new(),
             is_revision: false,
-            service: ServiceOptions::default(),
-            step_options: Vec::new(),
+
             policies_with_fallback: Vec::new(),
-            extensions: Vec::new(),
-            options: ModelOptions::default(),
+
+            fallback_calls: Vec::new(),
+            variables: Vec::new(),
+            events: Default::default(),
         }
     }
 

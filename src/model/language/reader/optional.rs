@@ -2,7 +2,7 @@
 
 use super::{List, Nullable, Spanned};
 use crate::syntax::problem::Span;
-use crate::types::queue_settings::{Acks, Partitioner};
+use crate::types::{Acks, Partitioner};
 use crate::types::{Distribution, Portion, WhenFull};
 use clock::Duration;
 use policy::OutcomeSet;

@@ -11,9 +11,7 @@ use crate::language::shape::{choice, record};
 use crate::language::shape::{declare_limit, limit};
 use crate::syntax::tree::{Node, NodeKind};
 use clock::Duration;
-use policy::config::{
-    AdmissionConfig, AdmissionControlConfig, AdmissionLayer, DegradeConfig, PriorityConfig,
-};
+use policy::config::{AdmissionControlConfig, AdmissionLayer, DegradeConfig, PriorityConfig};
 use serde_json::{Map, Value as Json, json};
 
 /// The layers that a request must pass, in order: a map, or a list of maps with one key.
@@ -161,16 +159,17 @@ record! {
     any_of { "queue_length", "queue_wait" }
 }
 
-/// The admission layers of a service, and its [pacing](crate::Service::pacing).
+/// The layers of `admission`, with their costs and pacing.
 pub(super) fn resolve_admission(
     mut shape: AdmissionShape,
     cx: &mut Reader<'_>,
-) -> (AdmissionConfig, Vec<Duration>) {
+) -> crate::types::Admission {
     let is_custom = |layer: &mut _| matches!(layer, AdmissionLayerShape::Custom(_));
     let first = ..shape.0.len().min(1);
-    if let Some(AdmissionLayerShape::Custom(custom)) = shape.0.extract_if(first, is_custom).next() {
-        cx.service.custom_admission = custom.value.admission(cx);
-    }
+    let custom = match shape.0.extract_if(first, is_custom).next() {
+        Some(AdmissionLayerShape::Custom(custom)) => custom.value.admission(cx),
+        _ => None,
+    };
     let layer = |step: &AdmissionLayerShape| {
         Some(match step {
             AdmissionLayerShape::Custom(custom) => {
@@ -211,19 +210,22 @@ pub(super) fn resolve_admission(
         AdmissionLayerShape::RateLimit(limit) => limit.resolve_cost(cx),
         _ => None,
     });
-    cx.service.costs = costs.collect();
+    let costs = costs.collect();
     let waits = shape.0.iter().map(|layer| match layer {
         AdmissionLayerShape::RateLimit(limit) => limit.max_wait.plain().unwrap_or_default(),
         _ => Duration::ZERO,
     });
     // A custom layer may delay requests, too.
-    let has_custom = cx.service.custom_admission.is_some();
+    let has_custom = custom.is_some();
     let paces = has_custom || waits.clone().any(|wait| !wait.is_zero());
     let waits = waits.chain(has_custom.then_some(Duration::ZERO));
-    (
-        AdmissionConfig { layers },
-        waits.filter(|_| paces).collect(),
-    )
+    crate::types::Admission {
+        custom,
+        layers,
+        costs,
+        pacing: waits.filter(|_| paces).collect(),
+        ..Default::default()
+    }
 }
 
 impl DegradeShape {

@@ -8,7 +8,7 @@ use crate::language::reader::{List, Reader};
 use crate::language::shape::{record, words};
 use crate::types::{
     Autoscale, Distribution, Nodes, ScaleBehavior, ScaleChange, ScaleMetric, ScalePolicy,
-    ScaleRules, ScaleSelect, ScaleTarget, ServiceId,
+    ScaleRules, ScaleSelect, ScaleTarget,
 };
 use clock::Duration;
 
@@ -186,15 +186,12 @@ impl AutoscaleShape {
 /// those that it requests.
 pub(super) fn resolve_autoscale(
     shape: AutoscaleShape,
-    (service, instances): (ServiceId, u32),
+    instances: u32,
     cpu: (f64, Option<f64>),
     names: &Names,
     cx: &mut Reader<'_>,
 ) -> Autoscale {
     check_bounds(&shape, instances, cx);
-    if let Some(interval) = &shape.poll_every {
-        cx.options.zero_polls.insert(service, interval.0);
-    }
     let metrics = match shape.metrics {
         Some(metrics) => metrics.value.0,
         None => vec![MetricShape {
@@ -209,7 +206,7 @@ pub(super) fn resolve_autoscale(
     };
     let metrics = metrics
         .iter()
-        .filter_map(|metric| target(metric, service, cpu, names, cx));
+        .filter_map(|metric| target(metric, cpu, names, cx));
     let metrics = metrics.collect();
     let (tolerance, cooldown) = (shape.tolerance.0, shape.cooldown.value);
     let behavior = shape.behavior.map(|behavior| behavior.value);
@@ -221,6 +218,7 @@ pub(super) fn resolve_autoscale(
         min: shape.min.0,
         max: shape.max.0,
         starts_at_zero: instances == 0,
+        zero_interval: shape.poll_every.map(|interval| interval.0),
         idle: shape.idle.map_or(cooldown, |idle| idle.value),
         nodes: shape.node_startup.map(|startup| Nodes {
             room: instances + shape.spare.map_or(0, |spare| spare.0),
@@ -255,7 +253,6 @@ fn check_bounds(shape: &AutoscaleShape, instances: u32, cx: &mut Reader<'_>) {
 
 fn target(
     shape: &MetricShape,
-    service: ServiceId,
     (most_cpu, requested): (f64, Option<f64>),
     names: &Names,
     cx: &mut Reader<'_>,
@@ -273,12 +270,14 @@ fn target(
         (ScaleMetric::Concurrency, requests.0)
     } else {
         let queue = names.queue(shape.queue.as_ref()?, cx)?;
-        if shape.only_waiting.is_some_and(|key| key.value) {
-            cx.options.only_waiting.insert((service, queue));
-        }
         (ScaleMetric::Backlog(queue), shape.per_instance?.0)
     };
-    Some(ScaleTarget { metric, target })
+    let counts_only_waiting = shape.only_waiting.is_some_and(|key| key.value);
+    Some(ScaleTarget {
+        metric,
+        target,
+        counts_only_waiting,
+    })
 }
 
 /// Fills in the defaults of Kubernetes 1.33 (`autoscaling/v2/defaults.go`).

@@ -10,10 +10,9 @@ use crate::language::reader::{List, Reader, ShortOrMap, Spanned, Value};
 use crate::language::shape::{choice, record};
 use crate::syntax::problem::Span;
 use crate::syntax::tree::{Node, NodeKind};
-use crate::types::Reconnect;
+use crate::types::Balancing;
 use clock::Duration;
-use policy::config::{BalancerConfig, ConnectionConfig, PriorityLevels};
-use policy::custom::balancer::CustomBalancerConfig;
+use policy::config::{BalancerConfig, ConnectionConfig};
 use serde_json::{Value as Json, json};
 
 /// A balancer, with what may stand beside its kind.
@@ -260,21 +259,6 @@ impl Value for WeightsShape {
     }
 }
 
-/// How callers choose an instance.
-#[derive(Default)]
-pub(super) struct Balancing {
-    pub(super) balancer: BalancerConfig,
-    /// For these connections; `None`: for each request.
-    pub(super) connections: Option<ConnectionConfig>,
-    pub(super) reconnect: Reconnect,
-    /// By these levels first.
-    pub(super) priority: Option<PriorityLevels>,
-    /// Among so many instances of the tenant.
-    pub(super) shard_size: Option<u32>,
-    /// In place of `balancer`.
-    pub(super) custom: Option<CustomBalancerConfig>,
-}
-
 pub(super) fn resolve_balancing(
     shape: BalancerShape,
     instances: u32,
@@ -288,20 +272,20 @@ pub(super) fn resolve_balancing(
         BalancerShape::PerConnection(shape) => {
             let connections = Some(shape.value.config());
             let reconnect = shape.value.reconnect();
-            cx.service.closes_on_timeout = *shape.close_on_timeout;
+            let closes_on_timeout = *shape.close_on_timeout;
             let Spanned { value, span } = shape.value.balancer;
             let inner = resolve_levels(*value, instances, cx);
             check_balancer(&inner.balancer, span, cx);
             Balancing {
                 connections,
                 reconnect,
+                closes_on_timeout,
                 ..inner
             }
         }
         BalancerShape::ShuffleShard(shape) => Balancing {
             shard_size: Some(shape.size.0),
-            balancer: resolve_balancer(*shape.value.within.value, instances, cx),
-            ..Balancing::default()
+            ..resolve_algorithm(*shape.value.within.value, instances, cx)
         },
         BalancerShape::Custom(shape) => Balancing {
             custom: shape.value.balancer(cx),
@@ -313,20 +297,13 @@ pub(super) fn resolve_balancing(
 
 /// A balancer, with its priority levels if it has any.
 fn resolve_levels(shape: BalancerShape, instances: u32, cx: &mut Reader<'_>) -> Balancing {
-    let (priority, balancer) = match shape {
-        BalancerShape::Priority(shape) => {
-            cx.service.primaries = shape.primaries.as_ref().map(|count| count.0);
-            (
-                Some(shape.levels()),
-                resolve_within(shape.value.within, instances, cx),
-            )
-        }
-        other => (None, resolve_balancer(other, instances, cx)),
-    };
-    Balancing {
-        balancer,
-        priority,
-        ..Balancing::default()
+    match shape {
+        BalancerShape::Priority(shape) => Balancing {
+            priority: Some(shape.levels()),
+            primaries: shape.primaries.as_ref().map(|count| count.0),
+            ..resolve_within(shape.value.within, instances, cx)
+        },
+        other => resolve_algorithm(other, instances, cx),
     }
 }
 
@@ -335,21 +312,28 @@ fn resolve_within(
     within: Spanned<Box<BalancerShape>>,
     instances: u32,
     cx: &mut Reader<'_>,
-) -> BalancerConfig {
+) -> Balancing {
     if matches!(*within.value, BalancerShape::ZoneAware(_)) {
         cx.problem(within.span, "`zone_aware` cannot be used within a zone")
             .help("choose another balancer for `within`");
     }
-    resolve_balancer(*within.value, instances, cx)
+    resolve_algorithm(*within.value, instances, cx)
 }
 
-fn resolve_balancer(shape: BalancerShape, instances: u32, cx: &mut Reader<'_>) -> BalancerConfig {
-    match shape {
+/// The `balancer` and its `weights`.
+fn resolve_algorithm(shape: BalancerShape, instances: u32, cx: &mut Reader<'_>) -> Balancing {
+    let mut weights = Vec::new();
+    let balancer = match shape {
         BalancerShape::Random(_) => BalancerConfig::Random,
         BalancerShape::RoundRobin(_) => BalancerConfig::RoundRobin,
         BalancerShape::LeastRequests(shape) => {
-            let weights = shape.weights.iter().flat_map(|list| &list.0);
-            cx.service.balancer.weights = weights.map(|weight| weight.0).collect();
+            weights.extend(
+                shape
+                    .weights
+                    .iter()
+                    .flat_map(|list| &list.0)
+                    .map(|weight| weight.0),
+            );
             BalancerConfig::LeastRequests {
                 choices: shape.choices.as_ref().map(|choices| choices.0),
                 with_replacement: *shape.with_replacement,
@@ -368,10 +352,14 @@ fn resolve_balancer(shape: BalancerShape, instances: u32, cx: &mut Reader<'_>) -
                 table_size: shape.table_size.0,
             }
         }
-        BalancerShape::ZoneAware(shape) => BalancerConfig::ZoneAware {
-            min_cluster_size: shape.value.min_cluster_size.0,
-            within: Box::new(resolve_within(shape.value.within, instances, cx)),
-        },
+        BalancerShape::ZoneAware(shape) => {
+            let within = resolve_within(shape.value.within, instances, cx);
+            weights = within.weights;
+            BalancerConfig::ZoneAware {
+                min_cluster_size: shape.value.min_cluster_size.0,
+                within: Box::new(within.balancer),
+            }
+        }
         BalancerShape::Weighted(shape) => BalancerConfig::Weighted {
             weights: shape.value.0,
         },
@@ -386,6 +374,11 @@ fn resolve_balancer(shape: BalancerShape, instances: u32, cx: &mut Reader<'_>) -
                 .help("use it alone: it sees the zones and the key of the request");
             BalancerConfig::default()
         }
+    };
+    Balancing {
+        balancer,
+        weights,
+        ..Balancing::default()
     }
 }
 

@@ -93,13 +93,13 @@ record! {
 }
 
 impl ConsulShape {
-    /// Returns the health checks of callers that would notice a failure about as soon.
+    /// Returns the health checks of callers that would notice a failure about as soon, and the settings of Consul.
     pub(super) fn resolve(
         &self,
         service: ServiceId,
         names: &Names,
         cx: &mut Reader<'_>,
-    ) -> HealthCheck {
+    ) -> (crate::Discovery, Option<DiscoveryPreset>) {
         let datacenter = datacenter(&self.servers, &self.agents, &self.gossip_lan, names, cx);
         let shape = &self.check;
         let mut http = HealthCheck {
@@ -111,13 +111,16 @@ impl ConsulShape {
             endpoint: probed_endpoint(shape.endpoint.as_ref(), service, names, cx),
         };
         let check = shape.ttl_check(cx).unwrap_or(ConsulCheck::Http(http));
-        cx.service.discovery_preset = Some(DiscoveryPreset::Consul(datacenter, check));
+
         http.interval = shape
             .ttl
             .plain()
             .unwrap_or(http.interval.saturating_add(http.timeout));
         http.timeout = http.timeout.min(http.interval);
-        http
+        (
+            crate::Discovery::HealthCheck(http),
+            Some(DiscoveryPreset::Consul(datacenter, check)),
+        )
     }
 }
 

@@ -189,21 +189,20 @@ record! {
 pub(super) fn resolve_discovery(
     key: &DiscoveryKey,
     service: ServiceId,
+    is_envoy: bool,
     names: &Names,
     cx: &mut Reader<'_>,
-) -> Discovery {
+) -> (Discovery, Option<crate::DiscoveryPreset>) {
     let shape = match key {
         DiscoveryKey::Plain(shape) => shape,
-        DiscoveryKey::Eureka(eureka) => return Discovery::Lease(eureka.resolve(names, cx)),
-        DiscoveryKey::Consul(consul) => {
-            return Discovery::HealthCheck(consul.resolve(service, names, cx));
-        }
+        DiscoveryKey::Eureka(eureka) => return eureka.resolve(names, cx),
+        DiscoveryKey::Consul(consul) => return consul.resolve(service, names, cx),
     };
-    match shape {
+    let discovery = match shape {
         DiscoveryShape::Static => Discovery::Static,
         DiscoveryShape::Dns(dns) => Discovery::Dns { ttl: *dns.ttl },
         DiscoveryShape::HealthCheck(check) => {
-            Discovery::HealthCheck(health_check(check, service, names, cx))
+            Discovery::HealthCheck(health_check(check, service, is_envoy, names, cx))
         }
         DiscoveryShape::Lease(lease) => Discovery::Lease(resolve_lease(lease, names, cx)),
         DiscoveryShape::Gossip(gossip) => Discovery::Gossip(resolve_gossip(gossip, cx)),
@@ -218,18 +217,20 @@ pub(super) fn resolve_discovery(
                 node_timeout: endpoints.node_timeout.0,
             })
         }
-    }
+    };
+    (discovery, None)
 }
 
 fn health_check(
     shape: &HealthCheckShape,
     service: ServiceId,
+    is_envoy: bool,
     names: &Names,
     cx: &mut Reader<'_>,
 ) -> HealthCheck {
     let interval = shape.interval.0;
     let timeout = shape.timeout.as_ref();
-    let is_envoy = cx.service.balancer.is_envoy();
+
     if let Some(timeout) = timeout.filter(|timeout| timeout.0 > interval && !is_envoy) {
         let message = format!("`timeout` is longer than `interval`, which is {interval}");
         cx.problem(timeout.span, message)

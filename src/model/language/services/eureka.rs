@@ -63,7 +63,11 @@ record! {
 }
 
 impl EurekaShape {
-    pub(super) fn resolve(&self, names: &Names, cx: &mut Reader<'_>) -> Lease {
+    pub(super) fn resolve(
+        &self,
+        names: &Names,
+        cx: &mut Reader<'_>,
+    ) -> (crate::Discovery, Option<DiscoveryPreset>) {
         let (renewal, expiration) = (
             &self.lease_renewal_interval,
             &self.lease_expiration_duration,
@@ -85,13 +89,13 @@ impl EurekaShape {
             )
             .help("use a higher one, or `enable_self_preservation: false`");
         }
-        cx.service.discovery_preset = Some(DiscoveryPreset::Eureka(Eureka {
+        let preset = Some(DiscoveryPreset::Eureka(Eureka {
             balancer_cache: *self.loadbalancer_cache_ttl,
             renewal_threshold: threshold.0,
             expected_renewal: self.expected_client_renewal_interval.0,
             workloads_bypass: *self.workloads_bypass,
         }));
-        Lease {
+        let lease = Lease {
             registry: resolve_registry(self.registry.as_ref(), names, cx),
             heartbeat: renewal.0,
             expiry: expiration.0,
@@ -103,7 +107,8 @@ impl EurekaShape {
             } else {
                 0.0
             },
-        }
+        };
+        (crate::Discovery::Lease(lease), preset)
     }
 
     pub(super) fn registry_settings(&self) -> RegistrySettings {

@@ -70,6 +70,16 @@ impl Value for StartupKey {
     }
 }
 
+impl StartupKey {
+    /// The time after which an instance that is still starting is killed.
+    pub(super) fn timeout(&self) -> Option<Duration> {
+        match self {
+            Self::Time(_) => None,
+            Self::Steps(shape) => shape.timeout.map(|timeout| timeout.0),
+        }
+    }
+}
+
 /// The time before an instance of `service` is ready, and the steps that follow.
 pub(super) fn resolve_startup(
     key: StartupKey,
@@ -81,7 +91,7 @@ pub(super) fn resolve_startup(
         StartupKey::Time(time) => return (time, None),
         StartupKey::Steps(shape) => *shape,
     };
-    cx.service.startup_timeout = shape.timeout.map(|timeout| timeout.0);
+
     let Some(Spanned {
         value: steps,
         span: at,

@@ -3,7 +3,7 @@
 use crate::language::quantity::{Bytes, PositiveNumber, Ratio};
 use crate::language::reader::Reader;
 use crate::language::shape::record;
-use crate::types::Memory;
+use crate::types::{Memory, MemoryPressure};
 
 record! {
     /// The memory of an instance. One that needs more than the limit is killed, and restarts.
@@ -41,10 +41,14 @@ pub(super) fn resolve_memory(shape: &MemoryShape, cx: &mut Reader<'_>) -> Memory
         )
         .help("raise it above `base` + `per_request`");
     }
-    cx.service.memory_pressure = shape.pressure.as_ref().map(|it| (it.above.0, it.slow.0));
+    let pressure = shape.pressure.as_ref().map(|it| MemoryPressure {
+        above: it.above.0,
+        slow: it.slow.0,
+    });
     Memory {
         limit,
         base,
         per_request,
+        pressure,
     }
 }

@@ -12,12 +12,12 @@ mod discovery;
 mod eureka;
 mod lifecycle;
 mod memory;
-mod options;
 mod outliers;
 mod placement;
 mod pools;
 mod refuse;
 mod replication;
+mod resolve;
 mod rollout;
 mod standby;
 mod worker_growth;
@@ -28,33 +28,24 @@ use crate::language::names::Names;
 use crate::language::quantity::{
     CoreCount, Count, PositiveDuration, PositiveNumber, PositiveRatio,
 };
-use crate::language::reader::{List, NamedMap, OptionalKey, Reader, Spanned};
-use crate::language::services::admission::{AdmissionShape, DegradeShape, resolve_admission};
-use crate::language::services::autoscale::{AutoscaleShape, resolve_autoscale};
-use crate::language::services::balancer::{BalancerKey, BalancerShape, resolve_balancing};
-use crate::language::services::balancing::resolve_slow_start;
-use crate::language::services::batching::{BatchingShape, resolve_batching};
-use crate::language::services::cores::{
-    ContentionShape, QuotaShape, SchedulingMode, most_cpu, requested_cpu, resolve_scheduling,
-};
-use crate::language::services::discovery::{
-    DiscoveryKey, check_shared_registries, resolve_discovery,
-};
+use crate::language::reader::{List, NamedMap, Reader, Spanned};
+use crate::language::services::admission::{AdmissionShape, DegradeShape};
+use crate::language::services::autoscale::AutoscaleShape;
+use crate::language::services::balancer::BalancerKey;
+use crate::language::services::batching::BatchingShape;
+use crate::language::services::cores::{ContentionShape, QuotaShape, SchedulingMode};
+use crate::language::services::discovery::{DiscoveryKey, check_shared_registries};
 use crate::language::services::lifecycle::{
-    ProbeShape, RecycleShape, ShutdownShape, StartupKey, WarmUpShape, resolve_probe,
-    resolve_shutdown, resolve_startup,
+    ProbeShape, RecycleShape, ShutdownShape, StartupKey, WarmUpShape,
 };
-use crate::language::services::memory::{MemoryShape, resolve_memory};
-use crate::language::services::outliers::{OutlierShape, resolve_outlier};
-use crate::language::services::placement::resolve_placement;
-use crate::language::services::pools::{ConnectionRulesShape, PoolShape, resolve_pools};
+use crate::language::services::memory::MemoryShape;
+use crate::language::services::outliers::OutlierShape;
+use crate::language::services::pools::{ConnectionRulesShape, PoolShape};
 use crate::language::services::refuse::RefuseShape;
-use crate::language::services::replication::{ReplicationKey, resolve_replication};
-use crate::language::services::standby::{leader_discovery, resolve_standby};
+use crate::language::services::replication::ReplicationKey;
 use crate::language::shape::{choice, record, words};
-use crate::language::steps::{Step as StepShape, resolve_steps};
-use crate::types::{Abandoned, Contention, Endpoint, Reschedule, Service, ServiceId, Threading};
-use policy::config::{Codel, Discipline};
+use crate::language::steps::Step as StepShape;
+use crate::types::{Abandoned, Reschedule, Service, Threading};
 
 record! {
     /// A service: instances that serve endpoints.
@@ -284,194 +275,11 @@ pub(crate) fn resolve(
     cx: &mut Reader<'_>,
 ) -> Vec<Service> {
     check_shared_registries(&services, names, cx);
-    cx.options.services.clear();
     let mut resolved = Vec::with_capacity(services.0.len());
     for (id, (name, shape)) in services.0.into_iter().enumerate() {
         if let Some(shape) = shape {
-            resolved.push(resolve_service(id, name.value, shape, names, cx));
-            cx.options.services.push(std::mem::take(&mut cx.service));
+            resolved.push(resolve::service(id, name.value, shape, names, cx));
         }
     }
     resolved
-}
-
-fn resolve_service(
-    id: ServiceId,
-    name: String,
-    shape: ServiceShape,
-    names: &Names,
-    cx: &mut Reader<'_>,
-) -> Service {
-    check_combinations(&shape, cx);
-    options::resolve(id, &shape, names, cx);
-    rollout::resolve(&shape, cx);
-    // It changes no run; searches read it from the model's sources.
-    let _ = &shape.proxy;
-    let (scheduling, quota) = resolve_scheduling(&shape, cx);
-    let cpu = (most_cpu(&shape, scheduling), requested_cpu(&shape));
-    let (initial, instances) = (shape.instances.0, shape.instances.0.max(1));
-    let batching = resolve_batching(&shape, scheduling, cx);
-    let usual = batching.map_or(Threading::Blocking, |_| Threading::Async);
-    let endpoints = resolve_endpoints(id, shape.endpoints, names, cx);
-    let BalancerKey { kind, settings } = shape.balancer.value;
-    let (slow_start, max_per_instance) = (settings.slow_start, settings.max_per_instance);
-    let ejection = shape.outlier_ejection.or(settings.outlier_ejection);
-    let mut balancing = resolve_balancing(kind, instances, cx);
-    if let Some(custom) = balancing.custom.take() {
-        cx.options.custom_balancers.insert(id, custom);
-        if let Some(at) = slow_start.span() {
-            cx.problem(at, "`slow_start` does not work with a `custom` balancer")
-                .help("remove it, and let the balancer spare new candidates");
-        }
-    }
-    let outlier_ejection = ejection.map(|shape| resolve_outlier(&shape, cx));
-    if let (Some(priority), Some(ejection)) = (&mut balancing.priority, &outlier_ejection) {
-        priority.panic_threshold = ejection.panic_threshold;
-    }
-    let slow_start = resolve_slow_start(
-        slow_start,
-        &balancing.balancer,
-        balancing.connections.is_some(),
-        cx,
-    );
-    if let Some(most) = &max_per_instance
-        && (balancing.connections.is_some() || slow_start.is_some())
-    {
-        let message = "`max_per_instance` does not work with connections or `slow_start`";
-        cx.problem(most.span, message).help("remove one of them");
-    }
-    let (admission, pacing) = (shape.admission).map_or_else(Default::default, |layers| {
-        resolve_admission(layers.value, cx)
-    });
-    let queue = shape.queue.value;
-    let (startup, startup_steps) = resolve_startup(shape.startup.value, id, names, cx);
-    let replication = shape.replication.map(|key| key.value);
-    let standby = replication.as_ref().filter(|shape| shape.is_standby());
-    let standby =
-        standby.map(|shape| resolve_standby(shape, (id, instances), &endpoints, names, cx));
-    let mut discovery = resolve_discovery(&shape.discovery.value, id, names, cx);
-    if let Some(replication) = &replication {
-        let (value, span) = (discovery, shape.discovery.span);
-        discovery = leader_discovery(&replication.protocol, Spanned { value, span }, cx);
-    }
-    Service {
-        autoscale: shape
-            .autoscale
-            .map(|autoscale| resolve_autoscale(autoscale.value, (id, initial), cpu, names, cx)),
-        placement: resolve_placement(
-            shape.zone.as_ref(),
-            shape.zones.as_ref(),
-            &shape.external,
-            names,
-            cx,
-        ),
-        outlier_ejection,
-        admission,
-        degrade: shape.degrade.map(|degrade| degrade.resolve()),
-        name,
-        instances,
-        workers: shape.workers.0,
-        threading: shape.threading.map_or(usual, |key| key.value),
-        batching,
-        is_fair: matches!(queue.discipline.value, DisciplineShape::Fair),
-        shard_size: balancing.shard_size,
-        pacing,
-        scheduling,
-        quota,
-        contention: shape.contention.map(|shape| Contention {
-            alpha: shape.alpha.0,
-            beta: shape.beta.0,
-        }),
-        pools: resolve_pools(shape.pools, names, cx),
-        queue_capacity: queue.capacity.map(|capacity| capacity.0),
-        discipline: match queue.discipline.value {
-            DisciplineShape::Fifo | DisciplineShape::Fair => Discipline::Fifo,
-            DisciplineShape::Lifo => Discipline::Lifo,
-            DisciplineShape::Priority => Discipline::Priority,
-            DisciplineShape::AdaptiveLifo(shape) => Discipline::AdaptiveLifo(resolve_codel(&shape)),
-            DisciplineShape::Codel(shape) => Discipline::Codel(resolve_codel(&shape)),
-        },
-        abandoned: *shape.abandoned,
-        balancer: balancing.balancer,
-        connections: balancing.connections,
-        reconnect: balancing.reconnect,
-        priority: balancing.priority,
-        slow_start,
-        max_per_instance: max_per_instance.map(|most| most.value.0),
-        warm_up: shape.warm_up.map(|shape| shape.resolve()),
-        liveness: (shape.liveness.as_ref()).map(|probe| resolve_probe(probe, id, names, cx)),
-        startup,
-        startup_steps,
-        shutdown: resolve_shutdown(&shape.shutdown.value, cx),
-        discovery,
-        replication: replication.and_then(|shape| resolve_replication(shape, instances, cx)),
-        standby,
-        memory: shape.memory.map(|memory| resolve_memory(&memory, cx)),
-        endpoints,
-    }
-}
-
-fn resolve_endpoints(
-    service: ServiceId,
-    shapes: Option<Spanned<NamedMap<Steps, 1>>>,
-    names: &Names,
-    cx: &mut Reader<'_>,
-) -> Vec<Endpoint> {
-    let mut endpoints = Vec::new();
-    for (name, steps) in shapes.map_or_else(Vec::new, |all| all.value.0) {
-        let steps = steps.map_or_else(Vec::new, |steps| resolve_steps(steps, service, names, cx));
-        endpoints.push(Endpoint {
-            name: name.value,
-            steps,
-        });
-    }
-    endpoints
-}
-
-/// Reports keys that do not go together.
-fn check_combinations(shape: &ServiceShape, cx: &mut Reader<'_>) {
-    if shape.instances.0 == 0 && shape.autoscale.is_none() {
-        cx.problem(shape.instances.span, "`instances` is 0, and nothing starts one")
-            .help("use 1 or more, or start them on demand: `autoscale: {min: 0, max: 10, concurrency: 1}`");
-    }
-    if let (Some(inner), Some(own)) = (
-        &shape.balancer.settings.outlier_ejection,
-        &shape.outlier_ejection,
-    ) {
-        cx.problem(inner.span, "`outlier_ejection` is set twice")
-            .help("set it once: as a key of the service, or of its `balancer`")
-            .note(own.span, "it is also set here");
-    }
-    if let Some(at) = shape.memory.as_ref().and_then(|it| it.pressure.span())
-        && shape.batching.is_some()
-    {
-        cx.problem(at, "`pressure` does not work with `batching`")
-            .help("remove one of them");
-    }
-    let balancer = &shape.balancer.settings;
-    if let BalancerShape::ShuffleShard(_) = shape.balancer.kind
-        && let Some(at) = balancer
-            .slow_start
-            .span()
-            .or(balancer.max_per_instance.span())
-    {
-        cx.problem(
-            at,
-            "`shuffle_shard` does not work with `slow_start` or `max_per_instance`",
-        )
-        .help("remove one of them");
-    }
-    if let (Some(autoscale), Some(replication)) = (&shape.autoscale, &shape.replication) {
-        let message = "a replicated service cannot be autoscaled: its group has a fixed size";
-        cx.problem(autoscale.span, message)
-            .help("remove `autoscale` or `replication`")
-            .note(replication.span, "`replication` is here");
-    }
-}
-
-fn resolve_codel(shape: &CodelShape) -> Codel {
-    Codel {
-        target: shape.target.0,
-        interval: shape.interval.0,
-    }
 }

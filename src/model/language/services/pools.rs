@@ -5,7 +5,7 @@ use crate::language::quantity::{Count, PositiveDuration};
 use crate::language::reader::{NamedMap, Reader, Spanned};
 use crate::language::shape::{record, words};
 use crate::types::holding::HeldPer;
-use crate::types::{ConnectionRules, Pool, PoolOptions, PoolOrder};
+use crate::types::{ConnectionRules, Pool, PoolOrder};
 use clock::Duration;
 
 record! {
@@ -115,18 +115,16 @@ pub(super) fn resolve_pools(
             .help("remove one of them");
         }
         let to = shape.to.and_then(|it| names.service(&it, cx));
-        cx.service.pools.push(PoolOptions {
-            is_shared: *shape.shared,
-            to,
-            min_size: shape.min_size.map_or(0, |it| it.0.min(shape.size.0)),
-            idle_timeout: shape.idle_timeout.map(|it| it.value),
-            held_per: *shape.held_per,
-        });
         Some(Pool {
             name: name.value,
             size: shape.size.0,
             max_wait: shape.max_wait.map_or(Duration::MAX, |time| time.value),
             order: shape.order.value,
+            is_shared: *shape.shared,
+            to,
+            min_size: shape.min_size.map_or(0, |it| it.0.min(shape.size.0)),
+            idle_timeout: shape.idle_timeout.map(|it| it.value),
+            held_per: *shape.held_per,
         })
     });
     read.collect()

@@ -306,8 +306,8 @@ pub(super) fn resolve_replication(
         cx.problem(bound.span, "`staleness` needs `reads: any`")
             .help("reads from the leader are never stale");
     }
-    cx.service.is_consul_server = shape.preset.as_deref() == Some(&FailoverPreset::Consul);
-    let (heartbeat, (low, high)) = if cx.service.is_consul_server {
+    let is_consul = shape.preset.as_deref() == Some(&FailoverPreset::Consul);
+    let (heartbeat, (low, high)) = if is_consul {
         let multiplier = shape.raft_multiplier.plain().unwrap_or(RAFT_MULTIPLIER);
         let timeout = CONSUL_TIMEOUT_NS * f64::from(multiplier);
         (
@@ -347,6 +347,7 @@ pub(super) fn resolve_replication(
         reads: *shape.reads,
         catch_up: shape.catch_up.value,
         staleness: shape.staleness.map(|bound| bound.0),
+        is_consul,
     })
 }
 

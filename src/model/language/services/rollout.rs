@@ -40,8 +40,7 @@ record! {
     one_of { "min_available", "max_unavailable" }
 }
 
-/// Must be called after `stateful` is read, which is a default of the strategy.
-pub(super) fn resolve(shape: &ServiceShape, cx: &mut Reader<'_>) {
+pub(super) fn resolve(shape: &ServiceShape, cx: &mut Reader<'_>) -> ReconcilerSettings {
     let rollout = shape.rollout.as_deref();
     let budget = shape.disruption_budget.as_ref().and_then(|budget| {
         let least = budget
@@ -53,21 +52,22 @@ pub(super) fn resolve(shape: &ServiceShape, cx: &mut Reader<'_>) {
             .plain()
             .map(DisruptionBudget::MaxUnavailable))
     });
-    cx.service.reconciler = ReconcilerSettings {
-        strategy: None,
-        min_ready: rollout.map_or(Duration::ZERO, |rollout| *rollout.min_ready),
-        progress_deadline: rollout.and_then(|rollout| Some(rollout.progress_deadline?.0)),
-        budget,
-        reschedule_after: shape.reschedule_after.plain(),
-    };
-    if let Some(strategy) = rollout.and_then(|rollout| rollout.strategy.as_ref()) {
-        cx.service.reconciler.strategy = Some(resolve_strategy(strategy, &cx.service.clone(), cx));
-    }
+    let min_ready = rollout.map_or(Duration::ZERO, |rollout| *rollout.min_ready);
+    let is_stateful = shape.stateful.as_ref().map(|key| key.value);
+    let strategy = rollout.and_then(|rollout| rollout.strategy.as_ref());
+    let strategy = strategy.map(|strategy| resolve_strategy(strategy, is_stateful, min_ready, cx));
     if let (Some(at), Reschedule::Never) = (shape.reschedule_after.span(), *shape.reschedule) {
         cx.problem(
             at,
             "with `reschedule: never`, instances stay on a lost node",
         )
         .help("remove `reschedule_after` or `reschedule`");
+    }
+    ReconcilerSettings {
+        strategy,
+        min_ready,
+        progress_deadline: rollout.and_then(|rollout| Some(rollout.progress_deadline?.0)),
+        budget,
+        reschedule_after: shape.reschedule_after.plain(),
     }
 }

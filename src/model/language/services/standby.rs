@@ -40,12 +40,13 @@ pub(super) fn resolve_standby(
     let has = |endpoint: &Endpoint, is: fn(&Step) -> bool| Step::any(&endpoint.steps, &is);
     let has_write = |endpoint: &Endpoint| has(endpoint, |step| matches!(step, Step::Write { .. }));
     let has_read = |endpoint: &Endpoint| has(endpoint, |step| matches!(step, Step::Read { .. }));
-    let mut writes = Vec::from_iter(endpoints.iter().map(|it| has_write(it) || !has_read(it)));
-    for &(number, kind) in &cx.service.endpoint_kinds {
-        if let Some(endpoint) = endpoints.get(number) {
-            writes[number] = has_write(endpoint) || kind != crate::types::state::EndpointKind::Read;
-        }
-    }
+    let is_write = |endpoint: &Endpoint| {
+        has_write(endpoint)
+            || endpoint.kind.map_or(!has_read(endpoint), |kind| {
+                kind != crate::EndpointKind::Read
+            })
+    };
+    let mut writes = Vec::from_iter(endpoints.iter().map(is_write));
     for word in shape.read_only.iter().flat_map(|list| &list.value.0) {
         let found = probed_endpoint(Some(word), service, names, cx);
         let Some(number) = found.filter(|number| *number < endpoints.len()) else {
@@ -57,12 +58,10 @@ pub(super) fn resolve_standby(
         }
         writes[number] = false;
     }
-    cx.service.failover_agent = agent(shape, names, cx);
-    cx.service.standby_lag = shape.lag.map(|key| *key);
-    if let Some(word) = &shape.voters {
-        cx.service.failover_voters = voters(word, shape.preset.is_some(), names, cx);
-    }
-    let promotion = match (cx.service.failover_agent, &shape.promotion) {
+    let agent = agent(shape, names, cx);
+    let voters =
+        (shape.voters.as_ref()).and_then(|word| voters(word, shape.preset.is_some(), names, cx));
+    let promotion = match (agent, &shape.promotion) {
         (None, None) => DEFAULT_PROMOTION,
         (None, Some(time)) => time.value.clone(),
         (Some(agent), None) => estimated_downtime(agent),
@@ -72,7 +71,13 @@ pub(super) fn resolve_standby(
             DEFAULT_PROMOTION
         }
     };
-    Standby { promotion, writes }
+    Standby {
+        promotion,
+        writes,
+        agent,
+        voters,
+        lag: shape.lag.map(|key| *key),
+    }
 }
 
 fn voters(

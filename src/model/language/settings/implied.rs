@@ -1,6 +1,6 @@
 //! The values that presets imply, as a model would write them.
 
-use crate::{FailoverAgent, failover_agent, layers_in, queue_settings};
+use crate::{FailoverAgent, layers_in};
 use crate::{MessageQueue, Model, Sharing, Sources};
 use clock::Duration;
 use serde_json::{Value, json};
@@ -16,9 +16,7 @@ pub fn effective_value(model: &Model, sources: &Sources, path: &str) -> Option<V
                 .iter()
                 .position(|service| service.name == name)?,
         ),
-        ["queues", name] => {
-            queue_values(model, model.queues.iter().find(|queue| queue.name == name)?)
-        }
+        ["queues", name] => queue_values(model.queues.iter().find(|queue| queue.name == name)?),
         _ => Value::Null,
     };
     Some(filled(sources.json(path)?, implied))
@@ -26,7 +24,7 @@ pub fn effective_value(model: &Model, sources: &Sources, path: &str) -> Option<V
 
 /// What the preset of a standby implies.
 fn agent_values(model: &Model, service: usize) -> Value {
-    let keys = match failover_agent(model, service) {
+    let keys = match model.services[service].failover_agent() {
         Some(FailoverAgent::Patroni {
             ttl,
             loop_wait,
@@ -45,8 +43,7 @@ fn agent_values(model: &Model, service: usize) -> Value {
 }
 
 /// What the preset of a queue implies.
-fn queue_values(model: &Model, queue: &MessageQueue) -> Value {
-    let settings = queue_settings(model, queue);
+fn queue_values(queue: &MessageQueue) -> Value {
     json!({
         "prefetch": queue.prefetch,
         "partitions": queue.partitions,
@@ -56,12 +53,12 @@ fn queue_values(model: &Model, queue: &MessageQueue) -> Value {
             Sharing::Exclusive { session, .. } => json!({"exclusive": {"session": time(session)}}),
             Sharing::Competing => Value::Null,
         },
-        "replicas": queue.broker.map(|_| json!({"count": settings.replicas.count, "session": time(settings.replicas.session)})),
+        "replicas": queue.broker.map(|_| json!({"count": queue.replicas.count, "session": time(queue.replicas.session)})),
         "producer": {
             "timeout": time(queue.producer.timeout),
             "idempotent": queue.producer.idempotent,
-            "batch_size": settings.batching.map(|producer| format!("{}B", producer.batch_size)),
-            "delivery_timeout": settings.batching.and_then(|producer| time(producer.delivery_timeout)),
+            "batch_size": queue.batching.map(|producer| format!("{}B", producer.batch_size)),
+            "delivery_timeout": queue.batching.and_then(|producer| time(producer.delivery_timeout)),
         },
     })
 }

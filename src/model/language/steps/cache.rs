@@ -6,8 +6,7 @@ use crate::language::quantity::{Count, Number, PositiveDuration, Ratio};
 use crate::language::reader::{List, OptionalKey, Reader};
 use crate::language::shape::{record, words};
 use crate::syntax::problem::Span;
-use crate::types::{CacheContent, CacheStart, Distribution, Keys, StepOptions};
-use clock::Duration;
+use crate::types::{CacheContent, CacheStart, Keys};
 
 record! {
     /// Looks something up in a cache of the instance.
@@ -103,29 +102,6 @@ words! {
 }
 
 impl CacheShape {
-    /// The typical lifetime of an entry, and the options of the step.
-    pub(super) fn ttl_and_options(&self) -> (Duration, StepOptions) {
-        let (typical, ttl) = match self.ttl.as_ref().map(|ttl| &ttl.0) {
-            None => (Duration::MAX, None),
-            Some(Distribution::Constant(ttl)) => (*ttl, None),
-            Some(drawn) => (
-                Duration::from_nanos_f64(drawn.typical_ns()),
-                Some(drawn.clone()),
-            ),
-        };
-        let starts = *self.starts;
-        (
-            typical,
-            StepOptions {
-                ttl,
-                starts,
-                is_shared: *self.shared,
-                flush_at: self.flush_at.as_ref().map(|it| it.0),
-                ..StepOptions::default()
-            },
-        )
-    }
-
     /// What the cache holds; reports keys that do not go with it.
     pub(super) fn content(&self, cx: &mut Reader<'_>) -> CacheContent {
         let mut check = |span: Option<Span>, key: &str, needed: &str| {

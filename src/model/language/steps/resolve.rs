@@ -3,12 +3,12 @@
 use super::conditional_writes::check_conditional_writes;
 use super::{CallStep, EqualBranches, HoldStep, Step, WriteStep, count_steps};
 use crate::language::names::Names;
-use crate::language::reader::{List, Reader, ShortOrMap};
+use crate::language::quantity::Bytes;
+use crate::language::reader::{List, Reader, ShortOrMap, Spanned};
 use crate::language::stores::{check_owner, table};
 use crate::language::transactions;
-use crate::syntax::problem::Span;
 use crate::syntax::tree::truncated;
-use crate::types::{Cache, Extension, HoldOptions, ServiceId, Step as ModelStep};
+use crate::types::{Cache, HoldUsage, ServiceId, Step as ModelStep};
 use clock::Duration;
 use std::collections::BTreeSet;
 
@@ -20,12 +20,7 @@ pub(crate) fn resolve_steps(
     cx: &mut Reader<'_>,
 ) -> Vec<ModelStep> {
     check_conditional_writes(&steps.0, &mut BTreeSet::new(), cx);
-    let steps = Handler { service, names }.steps(steps, cx);
-    cx.service.steps.push(std::mem::take(&mut cx.step_options));
-    cx.service
-        .extensions
-        .push(std::mem::take(&mut cx.extensions));
-    steps
+    Handler { service, names }.steps(steps, cx)
 }
 
 /// The service that steps belong to, and the names that they may use.
@@ -46,8 +41,7 @@ impl Handler<'_> {
     /// The branches as if each were written out.
     fn equal_branches(&self, equal: EqualBranches, cx: &mut Reader<'_>) -> Vec<Vec<ModelStep>> {
         let times = equal.times.0 as usize;
-        let (first_option, first_extension, counted) =
-            (cx.step_options.len(), cx.extensions.len(), cx.steps);
+        let counted = cx.steps;
         let steps = self.steps(equal.steps.value, cx);
         // Calls to all instances are counted only now.
         if count_steps(
@@ -59,10 +53,6 @@ impl Handler<'_> {
         {
             return vec![steps];
         }
-        let extensions = cx.extensions.split_off(first_extension);
-        cx.extensions.extend(extensions.repeat(times));
-        let options = cx.step_options.split_off(first_option);
-        cx.step_options.extend(vec![options; times].concat());
         vec![steps; times]
     }
 
@@ -73,16 +63,17 @@ impl Handler<'_> {
             .policy
             .as_ref()
             .and_then(|it| self.names.policy(it, cx));
-        let call = ModelStep::Call {
-            target: target?,
+        let target = target?;
+        let call = |instance| ModelStep::Call {
+            target,
             policy,
             optional: *step.optional,
+            instance,
         };
         if !*step.to_all {
-            cx.extensions.push(None);
-            return Some(call);
+            return Some(call(None));
         }
-        let callee = &self.names.services()[target?.service];
+        let callee = &self.names.services()[target.service];
         if callee.autoscaled {
             cx.problem(
                 step.to_all.span,
@@ -95,41 +86,42 @@ impl Handler<'_> {
         }
         let count = callee.known.as_ref()?.0;
         count_steps(count, step.to_all.span, cx)?;
-        cx.extensions
-            .extend((0..count).map(|it| Some(Extension::ToInstance(it))));
         Some(ModelStep::Parallel {
-            branches: vec![vec![call]; count as usize],
+            branches: (0..count)
+                .map(|instance| vec![call(Some(instance))])
+                .collect(),
             require: count,
         })
     }
 
     fn hold(&self, step: HoldStep, cx: &mut Reader<'_>) -> Option<ModelStep> {
         let pool = self.names.pool(self.service, &step.hold, cx);
-        let options = HoldOptions {
+        let usage = HoldUsage {
             is_exclusive: *step.exclusive,
             leak: step.leaks.0,
             leaks_on_failure: *step.leaks_on_failure,
-            connects: step.connect.is_some(),
         };
-        cx.extensions
-            .push((options != HoldOptions::default()).then_some(Extension::Hold(options)));
-        let mut steps = self.steps(step.steps.value, cx);
-        steps.extend(step.connect.map(|it| ModelStep::Repeat {
-            times: 0,
-            steps: self.steps(it.value, cx),
-        }));
-        Some(ModelStep::Hold { steps, pool: pool? })
+        let steps = self.steps(step.steps.value, cx);
+        let connect = step.connect.map(|it| self.steps(it.value, cx));
+        Some(ModelStep::Hold {
+            pool: pool?,
+            usage,
+            steps,
+            connect,
+        })
     }
 
-    /// A step that takes memory.
-    fn memory(&self, extension: Extension, at: Span, cx: &mut Reader<'_>) -> ModelStep {
+    /// The bytes that a step takes, which only a service with a memory limit has.
+    fn memory(&self, bytes: Spanned<Bytes>, cx: &mut Reader<'_>) -> u64 {
         let service = &self.names.services()[self.service];
         if !service.has_memory {
-            cx.problem(at, format!("`{}` has no memory limit", service.name))
-                .help("add `memory: {limit: 512MiB}` to the service");
+            cx.problem(
+                bytes.span,
+                format!("`{}` has no memory limit", service.name),
+            )
+            .help("add `memory: {limit: 512MiB}` to the service");
         }
-        cx.extensions.push(Some(extension));
-        ModelStep::Fail(0.0)
+        bytes.0
     }
 
     fn step(&self, step: Step, cx: &mut Reader<'_>) -> Option<ModelStep> {
@@ -139,13 +131,14 @@ impl Handler<'_> {
                 ModelStep::Compute(step.compute.value.times(cx.work))
             })?,
             Step::Wait(step) => self.per(step.per, cx, |_| ModelStep::Wait(step.wait.value))?,
-            Step::Pause(step) => self.per(step.per, cx, |cx| {
-                cx.extensions.push(Some(Extension::Pause));
-                ModelStep::Choose(vec![(1.0, vec![ModelStep::Wait(step.pause.value)])])
-            })?,
-            Step::Increase(step) => self.add(&step.increase, Some(step.by.0), cx)?,
-            Step::Decrease(step) => self.add(&step.decrease, Some(-step.by.0), cx)?,
-            Step::Reset(step) => self.add(&step.reset, None, cx)?,
+            Step::Pause(step) => self.per(step.per, cx, |_| ModelStep::Pause(step.pause.value))?,
+            Step::Increase(step) => {
+                ModelStep::Increase(self.variable(&step.increase, true, cx)?, step.by.0)
+            }
+            Step::Decrease(step) => {
+                ModelStep::Decrease(self.variable(&step.decrease, true, cx)?, step.by.0)
+            }
+            Step::Reset(step) => ModelStep::Reset(self.variable(&step.reset, true, cx)?),
             Step::If(step) => self.if_step(step, cx)?,
             Step::Call(step) => self.call(&step, cx)?,
             Step::Parallel(step) => {
@@ -162,7 +155,6 @@ impl Handler<'_> {
                 }
             }
             Step::Choose(step) => {
-                cx.extensions.push(None);
                 let mut alternatives = Vec::new();
                 for alternative in step.choose.value.0 {
                     let steps = self.steps(alternative.steps.value, cx);
@@ -178,34 +170,19 @@ impl Handler<'_> {
                 })?
             }
             Step::Hold(step) => self.hold(step, cx)?,
-            Step::Try(step) => {
-                cx.extensions.push(Some(Extension::Try(
-                    step.timeout.map_or(Duration::MAX, |it| it.0),
-                    step.kill_at.map(|it| clock::Instant::ZERO + it.0),
-                )));
-                let mut alternatives = vec![(1.0, self.steps(step.r#try.value, cx))];
-                alternatives.extend(step.fallback.map(|it| (0.0, self.steps(it.value, cx))));
-                ModelStep::Choose(alternatives)
-            }
-            Step::Fail(step) => {
-                let outcome = Some(*step.with).filter(|it| *it != policy::Outcome::Error);
-                cx.extensions.push(outcome.map(Extension::FailWith));
-                ModelStep::Fail(step.fail.0)
-            }
-            Step::Crash(step) => {
-                cx.extensions.push(Some(Extension::Crash));
-                ModelStep::Fail(step.crash.0)
-            }
-            Step::Invalidate(step) => {
-                cx.extensions.push(Some(Extension::Invalidate(
-                    *step.invalidate == super::cache::Entries::All,
-                )));
-                ModelStep::Fail(0.0)
-            }
-            Step::Allocate(step) => {
-                self.memory(Extension::Allocate(step.allocate.0), step.allocate.span, cx)
-            }
-            Step::Leak(step) => self.memory(Extension::Leak(step.leak.0), step.leak.span, cx),
+            Step::Try(step) => ModelStep::Try {
+                steps: self.steps(step.r#try.value, cx),
+                timeout: step.timeout.map_or(Duration::MAX, |it| it.0),
+                kill_at: step.kill_at.map(|it| clock::Instant::ZERO + it.0),
+                fallback: step.fallback.map(|it| self.steps(it.value, cx)),
+            },
+            Step::Fail(step) => ModelStep::Fail(step.fail.0, *step.with),
+            Step::Crash(step) => ModelStep::Crash(step.crash.0),
+            Step::Invalidate(step) => ModelStep::Invalidate {
+                all: *step.invalidate == super::cache::Entries::All,
+            },
+            Step::Allocate(step) => ModelStep::Allocate(self.memory(step.allocate, cx)),
+            Step::Leak(step) => ModelStep::Leak(self.memory(step.leak, cx)),
             Step::Transaction(step) => {
                 ModelStep::Transaction(Box::new(transactions::resolve(*step, names, cx)?))
             }
@@ -230,12 +207,14 @@ impl Handler<'_> {
             Step::Publish(step) => ModelStep::Publish(names.queue(&step.publish, cx)?),
             Step::Cache(step) => {
                 let cache = step.cache.value;
-                let (ttl, options) = cache.ttl_and_options();
-                cx.step_options.push(options);
+
                 ModelStep::Cache(Box::new(Cache {
                     content: cache.content(cx),
                     coalesce: cache.coalesce.value,
-                    ttl,
+                    ttl: cache.ttl.map(|ttl| ttl.value.0),
+                    starts: *cache.starts,
+                    is_shared: *cache.shared,
+                    flush_at: cache.flush_at.map(|at| at.0),
                     grace: cache.grace.map_or(Duration::ZERO, |grace| grace.0),
                     miss: cache
                         .miss

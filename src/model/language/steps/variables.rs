@@ -5,7 +5,7 @@ use super::resolve::Handler;
 use crate::language::quantity::Number;
 use crate::language::reader::{List, Reader, Spanned};
 use crate::language::shape::record;
-use crate::types::{Condition, Extension, Step as ModelStep, VariableId, VariableScope};
+use crate::types::{Condition, Step as ModelStep, VariableId, VariableScope};
 
 record! {
     /// Adds to a variable.
@@ -57,7 +57,7 @@ record! {
 
 impl Handler<'_> {
     /// The variable of this name. Reports one that the handler cannot read, or cannot change although it `writes`.
-    fn variable(
+    pub(super) fn variable(
         &self,
         name: &Spanned<String>,
         writes: bool,
@@ -65,7 +65,6 @@ impl Handler<'_> {
     ) -> Option<VariableId> {
         let number = self.names.variable(name, cx)?;
         let variable = cx
-            .options
             .variables
             .get(number)
             .filter(|it| it.name == name.value)?;
@@ -89,18 +88,6 @@ impl Handler<'_> {
         Some(number as VariableId)
     }
 
-    /// Without an amount, the step resets the variable.
-    pub(super) fn add(
-        &self,
-        name: &Spanned<String>,
-        amount: Option<f64>,
-        cx: &mut Reader<'_>,
-    ) -> Option<ModelStep> {
-        let variable = self.variable(name, true, cx)?;
-        cx.extensions.push(Some(Extension::Add(variable, amount)));
-        Some(ModelStep::Fail(0.0))
-    }
-
     pub(super) fn if_step(&self, step: IfStep, cx: &mut Reader<'_>) -> Option<ModelStep> {
         let above = step.above.map_or(f64::NEG_INFINITY, |it| it.0);
         if let Some(below) = step.below.as_ref().filter(|it| it.0 <= above.max(0.0)) {
@@ -109,16 +96,20 @@ impl Handler<'_> {
         }
         let below = step.below.map_or(f64::INFINITY, |it| it.0);
         let variable = self.variable(&step.r#if, false, cx)?;
-        cx.extensions.push(Some(Extension::If(Condition {
+        let condition = Condition {
             variable,
             above,
             below,
-        })));
+        };
         let then = self.steps(step.then.value, cx);
         let otherwise = step
             .r#else
             .map_or_else(Vec::new, |it| self.steps(it.value, cx));
-        Some(ModelStep::Choose(vec![(1.0, then), (1.0, otherwise)]))
+        Some(ModelStep::If {
+            condition,
+            then,
+            otherwise,
+        })
     }
 
     /// A step, multiplied by a variable if it names one.
@@ -132,17 +123,16 @@ impl Handler<'_> {
             return Some(step(cx));
         };
         let variable = self.variable(&name, false, cx)?;
-        cx.extensions.push(Some(Extension::Per(variable)));
+
         let step = step(cx);
         if matches!(step, ModelStep::Compute(_)) && self.names.services()[self.service].has_batching
         {
             cx.problem(name.span, "`per` does not work with `batching`")
                 .help("remove one of them");
         }
-        // The variable may be 0, and then there is no round.
-        let nothing = matches!(step, ModelStep::Repeat { .. }).then(|| (1.0, Vec::new()));
-        Some(ModelStep::Choose(
-            [(1.0, vec![step])].into_iter().chain(nothing).collect(),
-        ))
+        Some(ModelStep::Per {
+            variable,
+            step: Box::new(step),
+        })
     }
 }

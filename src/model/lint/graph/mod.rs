@@ -3,10 +3,9 @@
 
 mod steps;
 
-use crate::types::actions::{actions, version, versions};
 use crate::types::calls::{self, CallKind, sites_of};
 use crate::types::holding::with_wider_holds;
-use crate::types::{Distribution, Model, Service, Source, Target, Threading};
+use crate::types::{Distribution, Model, Source, Target, Threading};
 use policy::config::{LayerConfig, Span};
 use std::ops::Range;
 
@@ -170,7 +169,7 @@ impl<'m> Graph<'m> {
                 let caller = Caller::Endpoint(graph.endpoints.len());
                 let sites = graph.add_sites(calls::Caller::Endpoint(target), caller);
                 graph.next_site = sites.start;
-                let steps = with_wider_holds(actions(model, target), model.service_options(number));
+                let steps = with_wider_holds(model.steps(target), &model.services[number].pools);
                 let ops = graph.ops(&steps);
                 debug_assert_eq!(graph.next_site, sites.end);
                 graph.endpoints.push(Handler {
@@ -209,11 +208,6 @@ impl<'m> Graph<'m> {
     /// The index of an endpoint.
     pub(super) fn endpoint(&self, target: Target) -> usize {
         self.first[target.service] + target.endpoint
-    }
-
-    /// A service as it is written, and as each deployment and push leaves it.
-    pub(super) fn versions(&self, service: usize) -> impl Iterator<Item = &'m Service> {
-        versions(self.model, service).map(move |at| version(self.model, service, at).0)
     }
 
     /// The indices of a service's endpoints.

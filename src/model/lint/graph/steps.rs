@@ -1,8 +1,8 @@
 //! Reduces steps to the few operations that the rules compute with.
 
 use super::{Graph, Op, Time};
-use crate::types::actions::Action;
-use crate::types::{CacheContent, StepOptions, Transaction, TransactionProtocol};
+use crate::types::Step;
+use crate::types::{CacheContent, Transaction};
 
 impl Graph<'_> {
     /// The site of the next call; steps are reduced in the order in which their sites are listed.
@@ -11,14 +11,14 @@ impl Graph<'_> {
         self.next_site - 1
     }
 
-    pub(super) fn ops(&mut self, steps: &[Action<'_>]) -> Vec<Op> {
+    pub(super) fn ops(&mut self, steps: &[Step]) -> Vec<Op> {
         steps.iter().map(|step| self.op(step)).collect()
     }
 
-    fn op(&mut self, step: &Action<'_>) -> Op {
+    fn op(&mut self, step: &Step) -> Op {
         self.size += 1;
         match step {
-            Action::Try {
+            Step::Try {
                 steps,
                 timeout,
                 fallback,
@@ -36,35 +36,35 @@ impl Graph<'_> {
                 },
             },
             // Only a run shows the values of variables, so steps that depend on them count as reachable but free.
-            Action::If {
+            Step::If {
                 then, otherwise, ..
             } => Op::Choose(vec![
                 (1.0, Vec::new()),
                 (0.0, self.ops(then)),
                 (0.0, self.ops(otherwise)),
             ]),
-            Action::Per { step, .. } => {
+            Step::Per { step, .. } => {
                 Op::Choose(vec![(1.0, Vec::new()), (0.0, vec![self.op(step)])])
             }
-            Action::Compute(distribution) => Op::Compute(Time::new(distribution)),
-            Action::Wait(distribution) | Action::Pause(distribution) => {
+            Step::Compute(distribution) => Op::Compute(Time::new(distribution)),
+            Step::Wait(distribution) | Step::Pause(distribution) => {
                 Op::Wait(Time::new(distribution))
             }
-            Action::Call { .. } => Op::Call(self.take_site()),
-            Action::Parallel { branches, require } => Op::Parallel {
+            Step::Call { .. } => Op::Call(self.take_site()),
+            Step::Parallel { branches, require } => Op::Parallel {
                 branches: branches.iter().map(|steps| self.ops(steps)).collect(),
                 require: *require as usize,
             },
-            Action::Choose(alternatives) => {
+            Step::Choose(alternatives) => {
                 let total: f64 = alternatives.iter().map(|(weight, _)| weight).sum();
                 let reduce = |(weight, steps): &(f64, Vec<_>)| (weight / total, self.ops(steps));
                 Op::Choose(alternatives.iter().map(reduce).collect())
             }
-            Action::Repeat { times, steps } => Op::Repeat {
+            Step::Repeat { times, steps } => Op::Repeat {
                 times: *times,
                 ops: self.ops(steps),
             },
-            Action::Hold {
+            Step::Hold {
                 pool,
                 steps,
                 connect,
@@ -78,22 +78,21 @@ impl Graph<'_> {
                 }));
                 Op::Hold { pool: *pool, ops }
             }
-            Action::Fail(ratio, _) | Action::Crash(ratio) => Op::Fail(*ratio),
-            Action::Allocate { .. }
-            | Action::Invalidate { .. }
-            | Action::Add { .. }
-            | Action::Reset(_) => Op::Fail(0.0),
-            Action::Transaction {
-                transaction,
-                options,
-            } => self.transaction(transaction, options),
+            Step::Fail(ratio, _) | Step::Crash(ratio) => Op::Fail(*ratio),
+            Step::Allocate(_)
+            | Step::Leak(_)
+            | Step::Invalidate { .. }
+            | Step::Increase(..)
+            | Step::Decrease(..)
+            | Step::Reset(_) => Op::Fail(0.0),
+            Step::Transaction(transaction) => self.transaction(transaction),
             // The time of a log is not known here, and conflicts are rare.
-            Action::Read { .. } | Action::Write { .. } | Action::Replicate(_) => Op::Fail(0.0),
-            Action::Publish(queue) => {
+            Step::Read { .. } | Step::Write { .. } | Step::Replicate(_) => Op::Fail(0.0),
+            Step::Publish(queue) => {
                 let consumers = self.model.queues[*queue].consumers.iter();
                 Op::Sequence(consumers.map(|_| Op::Async(self.take_site())).collect())
             }
-            Action::Cache { cache, miss, .. } => {
+            Step::Cache(cache) => {
                 let hits = match cache.content {
                     CacheContent::HitRatio { ratio, .. } => ratio,
                     CacheContent::Keys { .. } => {
@@ -101,7 +100,7 @@ impl Graph<'_> {
                         self.hits
                     }
                 };
-                let miss = self.ops(miss);
+                let miss = self.ops(&cache.miss);
                 Op::Choose(vec![(hits, Vec::new()), (1.0 - hits, miss)])
             }
         }
@@ -109,9 +108,7 @@ impl Graph<'_> {
 
     /// The work of all participants, at the same time or in turn, and the forced writes up to the decision. All are
     /// assumed to agree.
-    fn transaction(&mut self, transaction: &Transaction, options: &StepOptions) -> Op {
-        let options = options.transaction.clone().unwrap_or_default();
-        let is_saga = transaction.protocol == TransactionProtocol::Saga;
+    fn transaction(&mut self, transaction: &Transaction) -> Op {
         let force = || Op::Wait(Time::new(&transaction.force));
         let mut branches = Vec::with_capacity(transaction.participants.len());
         let mut behind = Vec::new();
@@ -122,7 +119,7 @@ impl Graph<'_> {
             behind.extend(part.confirm.map(|_| Op::Async(self.take_site())));
         }
 
-        if is_saga || options.is_xa {
+        if transaction.protocol.is_sequential() {
             let ops = branches.into_iter().flatten().collect();
             return Op::Sequence(ops);
         }

@@ -14,9 +14,9 @@
 
 use super::{Conflict, Rule, path, set, strategies};
 use crate::lint::pools::holds;
-use crate::types::actions::{version, versions};
+
+use crate::Step;
 use crate::types::{Distribution, Model, ServiceId, Strategy, Threading};
-use crate::{Action, has_action};
 use std::collections::BTreeMap;
 
 pub(super) const RULE: Rule = Rule {
@@ -32,7 +32,7 @@ pub(super) fn check(model: &Model, in_use: impl Fn(ServiceId, usize) -> f64) -> 
     let mut by_server = BTreeMap::<_, Vec<_>>::new();
     for (caller, service) in model.services.iter().enumerate() {
         for (number, pool) in service.pools.iter().enumerate() {
-            if let Some(server) = model.pool_options(caller, pool).to {
+            if let Some(server) = pool.to {
                 let demand = Demand::new(model, caller, number);
                 by_server
                     .entry(server)
@@ -42,7 +42,7 @@ pub(super) fn check(model: &Model, in_use: impl Fn(ServiceId, usize) -> f64) -> 
         }
     }
     let conflicts = by_server.into_iter().filter_map(|(server, demands)| {
-        let limit = u64::from(model.service_options(server).connections?.max?);
+        let limit = u64::from(model.services[server].server.connection_rules?.max?);
         let total: u64 = demands
             .iter()
             .map(|demand| demand.copies() * demand.size)
@@ -65,7 +65,7 @@ pub(super) fn check(model: &Model, in_use: impl Fn(ServiceId, usize) -> f64) -> 
             );
             let lower = |key| set(model, caller, &format!("pools.{}.{key}", own.name), size);
             let mut sets = vec![lower("size")];
-            if u64::from(model.pool_options(caller, own).min_size) > size {
+            if u64::from(own.min_size) > size {
                 sets.push(lower("min_size"));
             }
             // A smaller pool must carry the load, and a later change of its size would undo it.
@@ -106,11 +106,12 @@ fn extra_instances(model: &Model, caller: ServiceId, instances: u32) -> u32 {
                 max_surge.rounded_up(instances),
                 max_unavailable.rounded_down(instances),
             );
-            let batch_takes = match service.startup {
+            let batch_takes = match service.lifecycle.startup {
                 Distribution::Constant(time) => time.saturating_add(min_ready),
                 _ => min_ready,
             };
             let batches = service
+                .lifecycle
                 .shutdown
                 .grace
                 .as_nanos()
@@ -142,11 +143,9 @@ struct Demand {
 impl Demand {
     fn new(model: &Model, caller: ServiceId, pool: usize) -> Self {
         let service = &model.services[caller];
-        let options = model.pool_options(caller, &service.pools[pool]);
-        let all = || versions(model, caller).map(|revision| version(model, caller, revision).0);
-        let forks = has_action(model, caller, |step| {
-            matches!(step, Action::Parallel { .. })
-        });
+        let options = &service.pools[pool];
+        let all = || model.versions(caller);
+        let forks = model.has_step(caller, |step| matches!(step, Step::Parallel { .. }));
         let sizes = all().map(|own| {
             let is_bounded = own.threading == Threading::Blocking && !forks && !options.is_shared;
             let holders = if is_bounded { own.workers } else { u32::MAX };

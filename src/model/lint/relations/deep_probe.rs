@@ -13,11 +13,11 @@
 //! ```
 
 use super::{Conflict, Rule, path, set};
+use crate::CallKind;
 use crate::lint::graph::{CallSite, Graph};
 use crate::lint::outages::Outages;
 use crate::lint::timeouts::timeout_ns;
 use crate::types::{Discovery, Model, ServiceId, Target};
-use crate::{CallKind, balancer_options, discovery_preset};
 use clock::Duration;
 
 pub(super) const LIVENESS: Rule = Rule {
@@ -54,7 +54,7 @@ pub(super) fn liveness(graph: &Graph<'_>, outages: &Outages<'_>) -> Vec<Conflict
         .iter()
         .enumerate()
         .filter_map(|(service, own)| {
-            let endpoint = own.liveness?.endpoint?;
+            let endpoint = own.lifecycle.liveness?.endpoint?;
             let probe = graph.endpoint(Target { service, endpoint });
             let needed = Vec::from_iter(outages.needed_by(probe));
             let failing = graph.sites[graph.endpoints[probe].sites.clone()]
@@ -63,7 +63,7 @@ pub(super) fn liveness(graph: &Graph<'_>, outages: &Outages<'_>) -> Vec<Conflict
             let (site, rule, harm) = match failing {
                 Some(site) => (site, &LIVENESS, "fails"),
                 None => (
-                    slow_calls(graph, probe, own.liveness?.timeout).next()?,
+                    slow_calls(graph, probe, own.lifecycle.liveness?.timeout).next()?,
                     &SLOW_LIVENESS,
                     "hangs",
                 ),
@@ -87,12 +87,12 @@ pub(super) fn readiness(graph: &Graph<'_>, outages: &Outages<'_>) -> Vec<Conflic
                 ("discovery.kubernetes.readiness", probe.endpoint?, probe.timeout, probe.interval.saturating_mul(probe.failures.into()))
             }
             Discovery::HealthCheck(check) => {
-                let ejection = own.outlier_ejection.as_ref().filter(|_| balancer_options(model, service).is_envoy());
+                let ejection = own.balancing.outlier_ejection.as_ref().filter(|_| model.services[service].balancing.is_envoy());
                 // In a panic, callers use the unhealthy instances.
                 if ejection.map_or(check.panic_threshold, |ejection| ejection.panic_threshold) > 0.0 {
                     return None;
                 }
-                let key = discovery_preset(model, service).map_or("discovery.health_check", |_| "discovery.check");
+                let key = model.services[service].discovery_preset.map_or("discovery.health_check", |_| "discovery.check");
                 (key, check.endpoint?, check.timeout, check.interval.saturating_mul(check.unhealthy.into()))
             }
             _ => return None,

@@ -103,6 +103,6 @@ fn outage_ns(model: &Model, id: ServiceId) -> f64 {
     let back = service
         .standby
         .as_ref()
-        .map_or(&service.startup, |standby| &standby.promotion);
+        .map_or(&service.lifecycle.startup, |standby| &standby.promotion);
     (back.typical_ns() + discovery_delay(model, id).as_nanos() as f64).max(MIN_OUTAGE_NS)
 }

@@ -24,9 +24,9 @@ const SHARE_OF_SERVER_TIMEOUT: f64 = 0.8;
 
 pub(super) fn check(model: &Model) -> Vec<Conflict> {
     let conflicts = model.pools().filter_map(|(caller, pool)| {
-        let options = model.pool_options(caller, pool);
+        let options = pool;
         let server = options.to?;
-        let rules = model.service_options(server).connections?;
+        let rules = model.services[server].server.connection_rules?;
         let closes_after = rules.idle_timeout.filter(|_| rules.noticed_after != Some(Duration::ZERO))?;
         let key = |key| format!("pools.{}.{key}", pool.name);
         let is_late = options.idle_timeout.is_none_or(|own| own > closes_after);

@@ -70,7 +70,8 @@ pub(super) fn check(
             let mut by_callee = BTreeMap::<ServiceId, Calls>::new();
             for endpoint in graph.endpoints_of(id) {
                 if has_deadline[endpoint]
-                    || service.abandoned == Abandoned::Cancel && patience[endpoint].is_finite()
+                    || service.server.abandoned == Abandoned::Cancel
+                        && patience[endpoint].is_finite()
                 {
                     continue;
                 }

@@ -17,9 +17,9 @@ use super::flow::Flow;
 use super::graph::Graph;
 use super::outages::Outages;
 use super::rules::Rule;
+use crate::disruptions_of;
 use crate::syntax::set::Set;
 use crate::types::{Discovery, Model, ServiceId, Strategy};
-use crate::{balancer_options, disruptions_of, reconciler_settings};
 use clock::Duration;
 
 /// Settings that do not fit each other.
@@ -127,15 +127,13 @@ fn strategies(model: &Model, service: ServiceId) -> impl Iterator<Item = Strateg
         .deployments
         .iter()
         .filter(move |own| own.service == service);
-    let usual = reconciler_settings(model, service).strategy;
-    deployments
-        .map(|own| own.strategy)
-        .chain(usual.map(|(strategy, _)| strategy))
+    let usual = model.services[service].lifecycle.reconciler.strategy;
+    deployments.map(|own| own.strategy).chain(usual)
 }
 
 /// Whether the callers of a service keep the addresses from its name until a connection fails, as gRPC does.
 fn resolves_on_failure(model: &Model, service: ServiceId) -> bool {
-    let channel = balancer_options(model, service).grpc();
+    let channel = model.services[service].balancing.grpc();
     matches!(model.services[service].discovery, Discovery::Dns { .. })
         && channel.is_some_and(|channel| channel.resolution_interval.is_some())
 }

@@ -19,7 +19,7 @@ use crate::lint::graph::Graph;
 use crate::lint::timeouts::timeout_ns;
 use crate::syntax::set::Set;
 use crate::types::{Model, ServiceId};
-use crate::{balancer_options, far_above, mean_time_ns, sources};
+use crate::{far_above, mean_time_ns};
 use clock::Duration;
 
 pub(super) const READ_ONLY: Rule = Rule {
@@ -45,8 +45,8 @@ pub(super) fn check(graph: &Graph<'_>) -> Vec<Conflict> {
         .iter()
         .enumerate()
         .filter_map(|(id, service)| {
-            let (standby, channel) = (service.standby.as_ref()?, balancer_options(model, id).grpc());
-            let lifetime = if channel.is_some() { None } else { service.connections?.lifetime };
+            let (standby, channel) = (service.standby.as_ref()?, model.services[id].balancing.grpc());
+            let lifetime = if channel.is_some() { None } else { service.balancing.connections?.lifetime };
             let how_long = match lifetime {
                 // A client that is told of changes leaves the old address.
                 _ if channel.is_some() && !resolves_on_failure(model, id) => return None,
@@ -60,12 +60,12 @@ pub(super) fn check(graph: &Graph<'_>) -> Vec<Conflict> {
                 .filter(|site| graph.service_of(site) == id);
             let has_timeouts = calls.all(|site| timeout_ns(graph, site).is_finite());
             let has_pings = channel.is_some_and(|channel| channel.keepalive.is_some());
-            let stays_if_lost = !(has_pings || has_timeouts && model.service_options(id).closes_on_timeout);
+            let stays_if_lost = !(has_pings || has_timeouts && model.services[id].balancing.closes_on_timeout);
             // gRPC resolves the name when its connection closes, and once more after it has failed to reconnect.
             let moves_after = standby.promotion.typical_ns() + discovery_delay(model, id).as_nanos() as f64;
             let interval = channel.and_then(|channel| channel.resolution_interval);
             let sees_move = interval.is_some_and(|interval| moves_after < interval.as_nanos() as f64);
-            let stays_if_back = !service.reconnect.on_read_only && !sees_move && standby.writes.contains(&true);
+            let stays_if_back = !service.balancing.reconnect.on_read_only && !sees_move && standby.writes.contains(&true);
             let harm = match (stays_if_back, stays_if_lost) {
                 (true, true) => "writes fail if it returns, and all requests do if its machine is lost",
                 (true, false) => "writes fail if it returns",
@@ -146,7 +146,10 @@ fn per_connection(
 ) -> Vec<Set> {
     let block = path(model, id, "balancer.per_connection");
     let values = values.into_iter();
-    if sources(model).is_some_and(|text| text.value(&block).is_some()) {
+    if model
+        .sources()
+        .is_some_and(|text| text.value(&block).is_some())
+    {
         return Vec::from_iter(
             values.map(|(key, value)| Set::new(format!("{block}.{key}"), value)),
         );

@@ -15,7 +15,6 @@ use crate::lint::format::format_ns;
 use crate::lint::graph::Graph;
 use crate::lint::tails::Tail;
 use crate::lint::timeouts::patience_ns;
-use crate::reconciler_settings;
 use crate::types::{Discovery, Shutdown};
 use clock::Duration;
 use std::cell::LazyCell;
@@ -52,15 +51,15 @@ pub(super) fn check(graph: &Graph<'_>) -> Vec<Conflict> {
         .filter_map(|(id, service)| {
             // Any other service may be a database or an abstract server, for which the default `grace` means nothing.
             let is_deployed = is_stopped(model, id)
-                || service.shutdown != Shutdown::default()
-                || reconciler_settings(model, id).strategy.is_some()
+                || service.lifecycle.shutdown != Shutdown::default()
+                || model.services[id].lifecycle.reconciler.strategy.is_some()
                 || consumers.contains(&id);
             if !is_deployed || model.is_external(id) {
                 return None;
             }
-            let Shutdown { pre_stop, grace } = service.shutdown;
+            let Shutdown { pre_stop, grace } = service.lifecycle.shutdown;
             // Messages, and requests on open connections, keep coming during all of `pre_stop`.
-            let has_connections = service.connections.is_some() && matches!(service.discovery, Discovery::Dns { .. });
+            let has_connections = service.balancing.connections.is_some() && matches!(service.discovery, Discovery::Dns { .. });
             let is_fed = consumers.contains(&id) || has_connections || resolves_on_failure(model, id);
             let last_work = if is_fed { pre_stop } else { pre_stop.min(discovery_delay(model, id)) };
             let left = grace.saturating_sub(last_work);

@@ -14,7 +14,7 @@
 use super::{Conflict, Rule, is_stopped, path, round_up, set, strategies};
 use crate::lint::tails::Tail;
 use crate::types::{Discovery, Distribution, Model, ServiceId, Strategy};
-use crate::{BalancerPreset, balancer_cache, balancer_options, call_sites, discovery_preset};
+use crate::{BalancerPreset, balancer_cache, call_sites};
 use clock::Duration;
 
 pub(super) const RULE: Rule = Rule {
@@ -36,13 +36,13 @@ const ADVISED_TTL: Duration = Duration::from_secs(5);
 pub(super) fn check(model: &Model) -> Vec<Conflict> {
     let calls = std::cell::LazyCell::new(|| call_sites(model));
     let conflicts = model.services.iter().enumerate().filter_map(|(id, service)| {
-        let (pre_stop, grace) = (service.shutdown.pre_stop, service.shutdown.grace);
-        let callers = balancer_options(model, id);
+        let (pre_stop, grace) = (service.lifecycle.shutdown.pre_stop, service.lifecycle.shutdown.grace);
+        let callers = &model.services[id].balancing;
         // gRPC leaves an instance that closes its connection, provided that it still knows another one.
         let overlap = callers.grpc().and_then(|_| overlap(model, id));
         let delay = match &service.discovery {
             // What counts then is how soon it learns of a new one.
-            Discovery::HealthCheck(check) if overlap.is_some() && discovery_preset(model, id).is_none() => {
+            Discovery::HealthCheck(check) if overlap.is_some() && model.services[id].discovery_preset.is_none() => {
                 check.interval.saturating_mul(check.healthy.into())
             }
             _ => discovery_delay(model, id),
@@ -105,7 +105,7 @@ fn overlap(model: &Model, id: ServiceId) -> Option<Duration> {
             let batches = instances
                 .saturating_sub(unavailable)
                 .div_ceil(surge.saturating_add(unavailable));
-            let startup = Duration::from_nanos_f64(service.startup.typical_ns());
+            let startup = Duration::from_nanos_f64(service.lifecycle.startup.typical_ns());
             let each = startup.saturating_add(min_ready);
             (surge < instances).then(|| each.saturating_mul(batches.saturating_sub(1).into()))
         }
@@ -119,7 +119,9 @@ fn overlap(model: &Model, id: ServiceId) -> Option<Duration> {
 pub(super) fn discovery_delay(model: &Model, service: ServiceId) -> Duration {
     match &model.services[service].discovery {
         // An instance deregisters from Consul, and callers watch for that.
-        Discovery::HealthCheck(_) if discovery_preset(model, service).is_some() => Duration::ZERO,
+        Discovery::HealthCheck(_) if model.services[service].discovery_preset.is_some() => {
+            Duration::ZERO
+        }
         Discovery::Static | Discovery::Gossip(_) => Duration::ZERO,
         Discovery::Dns { ttl } => *ttl,
         Discovery::HealthCheck(check) => {

@@ -119,9 +119,9 @@ fn all_admission_layers() {
 
 #[test]
 fn degradation() {
-    assert_eq!(service("workers: 1").degrade, None);
+    assert_eq!(service("workers: 1").admission.degrade, None);
     assert_eq!(
-        service("degrade: {queue_length: 0}").degrade,
+        service("degrade: {queue_length: 0}").admission.degrade,
         Some(DegradeConfig {
             queue_length: Some(0),
             queue_wait: None,
@@ -129,7 +129,9 @@ fn degradation() {
         })
     );
     assert_eq!(
-        service("degrade: {queue_length: 9, queue_wait: 20ms, recover_after: 0s}").degrade,
+        service("degrade: {queue_length: 9, queue_wait: 20ms, recover_after: 0s}")
+            .admission
+            .degrade,
         Some(DegradeConfig {
             queue_length: Some(9),
             queue_wait: Some(ms(20)),
@@ -145,7 +147,11 @@ fn degradation() {
 
 #[test]
 fn balancers_by_key_and_by_zone() {
-    let balancer = |text: &str| service(&format!("instances: 9, balancer: {text}")).balancer;
+    let balancer = |text: &str| {
+        service(&format!("instances: 9, balancer: {text}"))
+            .balancing
+            .balancer
+    };
     let maglev = |keys, table_size| BalancerConfig::Maglev { keys, table_size };
     assert_eq!(balancer("maglev"), maglev(1000, 65_537));
     assert_eq!(
@@ -187,7 +193,10 @@ fn balancers_by_key_and_by_zone() {
 fn outlier_ejection_has_two_places() {
     let both = |text: &str| {
         let service = service(text);
-        (service.balancer, service.outlier_ejection)
+        (
+            service.balancing.balancer,
+            service.balancing.outlier_ejection,
+        )
     };
     let usual = Some(OutlierConfig::default());
     assert_eq!(both("workers: 1"), (BalancerConfig::Random, None));

@@ -121,7 +121,11 @@ fn each_version_has_only_its_own_change() {
     let (batch, pause) = (2, ms(0));
     assert_eq!(
         model.deployments[1].strategy,
-        Strategy::Rolling { batch, pause }
+        Strategy::Rolling {
+            batch,
+            pause,
+            is_ordered: false
+        }
     );
     let shown = |version, config| {
         let e = revision(&model, 1, version, config);
@@ -353,7 +357,7 @@ fn pre_stop_is_shorter_than_grace() {
         pre_stop: ms(5_000),
         grace: ms(30_000),
     };
-    assert_eq!(read.services[1].shutdown, expected);
+    assert_eq!(read.services[1].lifecycle.shutdown, expected);
     let complaint = complaint(&shutdown("pre_stop: 30s"));
     assert!(
         complaint.contains("must be shorter than `grace`"),

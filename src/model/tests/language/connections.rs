@@ -6,7 +6,7 @@ use policy::config::{BalancerConfig, ConnectionConfig, PriorityLevels};
 fn balancer(text: &str) -> (BalancerConfig, Option<ConnectionConfig>) {
     let text = around_service(&format!("instances: 9, balancer: {text}"));
     let service = model(&text).services.remove(0);
-    (service.balancer, service.connections)
+    (service.balancing.balancer, service.balancing.connections)
 }
 
 #[test]
@@ -32,7 +32,11 @@ fn the_own_zone_first() {
     let priority = |text: &str| {
         let text = around_service(&format!("instances: 9, {text}"));
         let service = model(&text).services.remove(0);
-        (service.balancer, service.connections, service.priority)
+        (
+            service.balancing.balancer,
+            service.balancing.connections,
+            service.balancing.priority,
+        )
     };
     let levels = |overprovisioning, panic_threshold| {
         Some(PriorityLevels {

@@ -1,6 +1,5 @@
 //! Every section of the model language, with its defaults and limits.
 
-mod actions;
 mod admission;
 mod assumptions;
 mod breakers;
@@ -27,6 +26,7 @@ mod rollouts;
 mod scenarios;
 mod services;
 mod sets;
+mod steps;
 mod stores;
 mod tenants;
 mod timeline;
@@ -186,7 +186,7 @@ fn a_whole_model() {
     );
     assert_eq!(order.queue_capacity, Some(256));
     assert_eq!(
-        order.balancer,
+        order.balancing.balancer,
         BalancerConfig::LeastRequests {
             choices: Some(2),
             with_replacement: false
@@ -202,6 +202,7 @@ fn a_whole_model() {
                     endpoint: 0
                 },
                 optional: false,
+                instance: None,
                 policy: Some(0)
             },
         ]
@@ -361,43 +362,52 @@ fn defaults_of_absent_keys() {
     assert_eq!(
         model.services[0],
         Service {
-            outlier_ejection: None,
-            slow_start: None,
-            max_per_instance: None,
-            warm_up: None,
-            startup_steps: None,
-            liveness: None,
-            admission: Default::default(),
-            degrade: None,
             name: "s".to_owned(),
             instances: 1,
             placement: Placement::Anywhere,
             workers: 1,
             threading: Threading::Blocking,
-            scheduling: Scheduling::Fcfs,
-            quota: None,
             queue_capacity: None,
-            discipline: Discipline::Fifo,
-            abandoned: Abandoned::Serve,
-            balancer: BalancerConfig::Random,
-            connections: None,
-            priority: None,
-            startup: Distribution::Constant(Duration::ZERO),
-            shutdown: Shutdown::default(),
+            server: Server {
+                scheduling: Scheduling::Fcfs,
+                quota: None,
+                discipline: Discipline::Fifo,
+                is_fair: false,
+                abandoned: Abandoned::Serve,
+                batching: None,
+                contention: None,
+                memory: None,
+                worker_growth: None,
+                connection_rules: None,
+                passes_on_failures: false
+            },
+            balancing: Balancing {
+                balancer: BalancerConfig::Random,
+                ..Balancing::default()
+            },
+            admission: Default::default(),
+            lifecycle: Lifecycle {
+                startup: Distribution::Constant(Duration::ZERO),
+                startup_steps: None,
+                startup_timeout: None,
+                warm_up: None,
+                liveness: None,
+                recycle: None,
+                shutdown: Shutdown::default(),
+                reconciler: Default::default()
+            },
             discovery: Discovery::Static,
+            discovery_preset: None,
             replication: None,
             standby: None,
-            memory: None,
-            reconnect: Default::default(),
             autoscale: None,
-            contention: None,
             pools: vec![],
-            is_fair: false,
-            shard_size: None,
-            batching: None,
-            pacing: vec![],
+            periodic: vec![],
+            is_stateful: None,
+            price: None,
             endpoints: vec![Endpoint {
                 name: "e".to_owned(),
+                kind: None,
                 steps: vec![]
             }],
         }

@@ -32,7 +32,8 @@ fn all_faults() {
         read("errors: {service: s, ratio: 30%}"),
         FaultKind::Errors {
             place: Place::Service(0),
-            ratio: 0.3
+            ratio: 0.3,
+            outcome: policy::Outcome::Error
         }
     );
     let slow_disk = |factor, add| FaultKind::SlowDisk {
@@ -55,12 +56,14 @@ fn all_faults() {
         FaultKind::Loss {
             from: None,
             to: Some(Place::Zone(0)),
-            ratio: 1.0
+            ratio: 1.0,
+            tcp_timeout: None
         }
     );
     assert_eq!(
         read("partition: {groups: [[a, b-1], [service:s]]}"),
         FaultKind::Partition {
+            tcp_timeout: None,
             groups: vec![
                 vec![Place::Zone(0), Place::Node(1, 0)],
                 vec![Place::Service(0)]
@@ -282,7 +285,17 @@ fn retransmit_is_a_switch_or_a_positive_duration() {
         ("true", Some(924_600)),
         ("30s", Some(30_000)),
     ] {
-        let timeout = stormglass_model::tcp_timeout(&model(&text(value)), 1);
+        let (FaultKind::Loss {
+            tcp_timeout: timeout,
+            ..
+        }
+        | FaultKind::Partition {
+            tcp_timeout: timeout,
+            ..
+        }) = model(&text(value)).faults[1].kind
+        else {
+            panic!("the second fault loses messages")
+        };
         assert_eq!(timeout, millis.map(clock::Duration::from_millis));
     }
     for value in ["yes", "0s", "30", "[]"] {

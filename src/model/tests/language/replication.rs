@@ -28,6 +28,7 @@ fn replication(keys: &str) -> Replication {
 #[test]
 fn replication_needs_only_a_protocol() {
     let usual = Replication {
+        is_consul: false,
         protocol: ReplicationProtocol::Raft,
         heartbeat: ms(50),
         election_timeout: Distribution::Uniform {
@@ -71,6 +72,7 @@ fn all_replication_settings() {
     assert_eq!(
         all,
         Replication {
+            is_consul: false,
             protocol: ReplicationProtocol::Raft,
             heartbeat: ms(10),
             election_timeout: constant(40),
@@ -131,7 +133,11 @@ fn only_replicated_services_have_a_leader_to_crash() {
         text("{protocol: raft}", &faults)
     };
     let kind = |words: &str| model(&crash(words)).faults[0].kind.clone();
-    let leader = |mode| FaultKind::CrashLeader { service: 0, mode };
+    let leader = |mode| FaultKind::CrashLeader {
+        service: 0,
+        mode,
+        only_server: false,
+    };
     assert_eq!(kind("leader: s"), leader(CrashMode::Refuse));
     assert_eq!(
         kind("leader: s, mode: blackhole"),

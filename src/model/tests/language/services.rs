@@ -20,7 +20,7 @@ fn all_steps() {
         model(&around_steps(text)).services[0].endpoints[0].steps,
         [
             Step::Wait(Distribution::Constant(ms(1))),
-            Step::Fail(0.05),
+            Step::Fail(0.05, policy::Outcome::Error),
             Step::Repeat {
                 times: 3,
                 steps: vec![compute()]
@@ -33,7 +33,10 @@ fn all_steps() {
                 branches: vec![vec![]],
                 require: 1
             },
-            Step::Choose(vec![(1.0, vec![]), (0.0, vec![Step::Fail(1.0)])]),
+            Step::Choose(vec![
+                (1.0, vec![]),
+                (0.0, vec![Step::Fail(1.0, policy::Outcome::Error)])
+            ]),
         ]
     );
 }
@@ -41,7 +44,9 @@ fn all_steps() {
 #[test]
 fn all_service_settings() {
     let discipline = |text: &str| {
-        model(&around_service(&format!("queue: {{discipline: {text}}}"))).services[0].discipline
+        model(&around_service(&format!("queue: {{discipline: {text}}}"))).services[0]
+            .server
+            .discipline
     };
     let codel = |target, interval| Codel {
         target: ms(target),
@@ -64,6 +69,7 @@ fn all_service_settings() {
         model(&around_service(&format!("balancer: {text}")))
             .services
             .remove(0)
+            .balancing
             .balancer
     };
     assert_eq!(balancer("round_robin"), BalancerConfig::RoundRobin);
@@ -102,19 +108,19 @@ fn all_service_settings() {
     .services
     .remove(0);
     assert_eq!(
-        service.scheduling,
+        service.server.scheduling,
         Scheduling::ProcessorSharing { cores: 4.0 }
     );
-    assert_eq!(service.abandoned, Abandoned::Cancel);
+    assert_eq!(service.server.abandoned, Abandoned::Cancel);
     assert_eq!(
-        service.startup,
+        service.lifecycle.startup,
         Distribution::Constant(Duration::from_secs(3))
     );
     let service = model(&around_service("scheduling: processor_sharing"))
         .services
         .remove(0);
     assert_eq!(
-        service.scheduling,
+        service.server.scheduling,
         Scheduling::ProcessorSharing { cores: 1.0 }
     );
 }
@@ -125,7 +131,7 @@ fn cores_and_quotas() {
     // `cores` says that requests share them.
     let shared = service("cores: 2, cpu_share: 25%");
     assert_eq!(
-        shared.scheduling,
+        shared.server.scheduling,
         Scheduling::ProcessorSharing { cores: 8.0 }
     );
     // Ten workers that need a core for half of their time use five at most.
@@ -136,14 +142,17 @@ fn cores_and_quotas() {
         0.1
     );
     let half = service("cores: 0.5");
-    assert_eq!(half.scheduling, Scheduling::ProcessorSharing { cores: 0.5 });
-    assert_eq!((half.quota, half.core_parts()), (None, 1000));
+    assert_eq!(
+        half.server.scheduling,
+        Scheduling::ProcessorSharing { cores: 0.5 }
+    );
+    assert_eq!((half.server.quota, half.core_parts()), (None, 1000));
     let limited = service("workers: 4, cores: 1.5, quota: {node_cores: 2}");
     let quota = Quota {
         period: Duration::from_millis(100),
         node_cores: Some(2),
     };
-    assert_eq!((limited.quota, limited.cores()), (Some(quota), 1.5));
+    assert_eq!((limited.server.quota, limited.cores()), (Some(quota), 1.5));
 
     let refused = |keys: &str, expected: &str| {
         let errors = complaint(&around_service(keys));
@@ -172,14 +181,14 @@ fn new_instances_may_be_slow_and_get_less() {
         "warm_up: {for: 2m, slow: 5}, balancer: {round_robin: {}, slow_start: 30s, outlier_ejection: {}}",
     );
     let lasts = ms(120_000);
-    assert_eq!(read.warm_up, Some(WarmUp { lasts, slow: 5.0 }));
-    assert_eq!(read.slow_start, Some(ms(30_000)));
-    assert_eq!(read.balancer, BalancerConfig::RoundRobin);
-    assert!(read.outlier_ejection.is_some());
+    assert_eq!(read.lifecycle.warm_up, Some(WarmUp { lasts, slow: 5.0 }));
+    assert_eq!(read.balancing.slow_start, Some(ms(30_000)));
+    assert_eq!(read.balancing.balancer, BalancerConfig::RoundRobin);
+    assert!(read.balancing.outlier_ejection.is_some());
     let read = service("balancer: {least_requests: {}, max_per_instance: 4}");
-    assert_eq!(read.max_per_instance, Some(4));
+    assert_eq!(read.balancing.max_per_instance, Some(4));
     let read = service("balancer: {slow_start: 30s}");
-    assert_eq!(read.balancer, BalancerConfig::Random);
+    assert_eq!(read.balancing.balancer, BalancerConfig::Random);
     for (text, message) in [
         (
             "balancer: {slow_start: 30s, max_per_instance: 4}",
@@ -218,6 +227,8 @@ fn pools_and_the_steps_that_hold_them() {
     assert_eq!(waits.collect::<Vec<_>>(), expected);
     let wait = Step::Wait(Distribution::Constant(ms(1)));
     let hold = Step::Hold {
+        usage: Default::default(),
+        connect: None,
         pool: 1,
         steps: vec![wait],
     };
@@ -253,12 +264,14 @@ fn grace_needs_entries_that_expire_and_are_fetched_once() {
 fn a_start_may_need_steps() {
     let service = |text: &str| model(&around_service(text)).services[0].clone();
     let read = service("startup: {boot: 5s, steps: [{call: s.e}], retry: 2s}");
-    assert_eq!(read.startup, Distribution::Constant(ms(5_000)));
-    let steps = read.startup_steps.expect("steps");
+    assert_eq!(read.lifecycle.startup, Distribution::Constant(ms(5_000)));
+    let steps = read.lifecycle.startup_steps.expect("steps");
     assert!(matches!(steps.steps[..], [Step::Call { .. }]));
     assert_eq!(steps.retry, ms(2_000));
     assert_eq!(
-        service("startup: {uniform: {low: 1s, high: 2s}}").startup_steps,
+        service("startup: {uniform: {low: 1s, high: 2s}}")
+            .lifecycle
+            .startup_steps,
         None
     );
     let complaint = complaint(&around_service(
@@ -449,8 +462,13 @@ fn an_autoscaler_has_the_defaults_of_kubernetes() {
         assert_eq!(model.slots(0), 6);
         model.services[0].autoscale.clone().expect("it is there")
     };
-    let metric = |metric, target| ScaleTarget { metric, target };
+    let metric = |metric, target| ScaleTarget {
+        metric,
+        target,
+        counts_only_waiting: false,
+    };
     let usual = Autoscale {
+        zero_interval: None,
         starts_at_zero: false,
         idle: Duration::from_secs(300),
         nodes: None,

@@ -39,7 +39,9 @@ fn sets_change_values_at_paths() {
         constant_poisson(400.0)
     );
     assert_eq!(
-        changed(&["services.order.abandoned=cancel"]).services[1].abandoned,
+        changed(&["services.order.abandoned=cancel"]).services[1]
+            .server
+            .abandoned,
         Abandoned::Cancel
     );
     assert_eq!(

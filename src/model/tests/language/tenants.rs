@@ -38,7 +38,9 @@ fn max_wait_stands_in_a_rate_limit_or_beside_it() {
         let admission =
             format!("admission: {{concurrency_limit: {{fixed: 9}}, rate_limit: {keys}}}");
         assert_eq!(
-            model(&around_service(&admission)).services[0].pacing,
+            model(&around_service(&admission)).services[0]
+                .admission
+                .pacing,
             [ms(0), ms(5)]
         );
     }

@@ -28,6 +28,8 @@ fn target(service: usize, endpoint: usize) -> Target {
 
 fn part(work: Target) -> Participant {
     Participant {
+        keys: None,
+        policy: None,
         work,
         undo: None,
         confirm: None,

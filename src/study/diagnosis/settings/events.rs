@@ -5,7 +5,7 @@ use crate::measure::causes::event_label;
 use crate::record::limits::{WrittenEvent, short_location};
 use itertools::Itertools;
 use model::{CrashMode, Distribution, FaultKind, Model, Place, Source, Sources};
-use model::{Disruption, Event, EventId, disruption, reconciler_settings, timeline};
+use model::{Event, EventId, timeline};
 
 /// The events of a model. A load that only changes in the warm-up is the usual one, and no event.
 pub(crate) fn events(model: &Model, warmup_s: f64) -> impl Iterator<Item = Event> {
@@ -86,22 +86,22 @@ pub(crate) fn words(model: &Model, event: &Event) -> String {
 }
 
 fn fault(model: &Model, number: usize) -> String {
-    let down = |mode: &CrashMode| match (disruption(model, number), mode) {
-        (Some(Disruption::Stop | Disruption::Delete), _) => "is stopped",
-        (Some(Disruption::Drain), _) => "is drained",
-        (None, CrashMode::Refuse) => "is down",
-        (None, CrashMode::Blackhole) => "is down and unresponsive",
+    let down = |mode: &CrashMode| match mode {
+        CrashMode::Refuse => "is down",
+        CrashMode::Blackhole => "is down and unresponsive",
     };
     let name = |place: &Place| name(model, *place);
     match &model.faults[number].kind {
         FaultKind::Crash { place, mode } => format!("{} {}", name(place), down(mode)),
-        FaultKind::CrashLeader { service, mode } => {
+        FaultKind::CrashLeader { service, mode, .. } => {
             format!(
                 "{} {}",
                 name(&Place::Instance(*service, Place::LEADER)),
                 down(mode)
             )
         }
+        FaultKind::Stop { place, .. } => format!("{} is stopped", name(place)),
+        FaultKind::Drain { place } => format!("{} is drained", name(place)),
         FaultKind::Pause { place } => format!("{} is paused", name(place)),
         FaultKind::Slow { place, factor } if *factor < 1.0 => {
             format!("{} is {}× faster", name(place), figure(1.0 / factor))
@@ -110,7 +110,7 @@ fn fault(model: &Model, number: usize) -> String {
             format!("{} is {}× slower", name(place), figure(*factor))
         }
         FaultKind::SlowDisk { place, .. } => format!("the disk of {} is slow", name(place)),
-        FaultKind::Errors { place, ratio } => {
+        FaultKind::Errors { place, ratio, .. } => {
             format!("{} fails {} of its requests", name(place), share(*ratio))
         }
         FaultKind::Latency { from, to, add } => match add {
@@ -123,12 +123,14 @@ fn fault(model: &Model, number: usize) -> String {
             }
             _ => format!("packets{} take longer", way(model, *from, *to)),
         },
-        FaultKind::Loss { from, to, ratio } => format!(
+        FaultKind::Loss {
+            from, to, ratio, ..
+        } => format!(
             "{} of the packets{} are lost",
             share(*ratio),
             way(model, *from, *to)
         ),
-        FaultKind::Partition { groups } => {
+        FaultKind::Partition { groups, .. } => {
             let mut sides = groups
                 .iter()
                 .map(|group| group.iter().map(name).join(" and "));
@@ -168,11 +170,14 @@ fn evicted(model: &Model, event: EventId) -> Option<Vec<String>> {
     let EventId::Fault(number) = event else {
         return None;
     };
-    disruption(model, number).filter(|kind| *kind == Disruption::Drain)?;
-    let hit = model.instances_at(model.faults[number].kind.place()?);
+    let FaultKind::Drain { place } = model.faults[number].kind else {
+        return None;
+    };
+    let hit = model.instances_at(place);
     let evicted = model.services.iter().enumerate().filter(|(id, service)| {
         let is_hit = |instance| hit.iter().any(|own| (own.0, own.1) == (*id, instance));
-        reconciler_settings(model, *id).budget.is_none() && (0..service.instances).all(is_hit)
+        model.services[*id].lifecycle.reconciler.budget.is_none()
+            && (0..service.instances).all(is_hit)
     });
     Some(evicted.map(|(_, service)| service.name.clone()).collect())
 }

@@ -5,7 +5,7 @@ use super::events::written_events;
 use crate::record::limits::{Limit, Limits, Origin, file_name, short_location};
 use crate::record::{RunRecord, edge};
 use itertools::{Itertools, chain};
-use model::{Key, call_sites, effective_value, forms, keys_within, pool_conflicts, sources};
+use model::{Key, call_sites, effective_value, forms, keys_within, pool_conflicts};
 use model::{Model, Sources, parse_quantity};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
@@ -20,7 +20,7 @@ pub(crate) fn written_limits(model: &Model, record: &RunRecord) -> Limits {
         && record.causes.events.is_empty()
         && record.queues.is_empty()
         && record.slo.iter().all(|objective| objective.met);
-    let Some(sources) = sources(model).filter(|_| !is_uneventful) else {
+    let Some(sources) = model.sources().filter(|_| !is_uneventful) else {
         return Limits::default();
     };
     let profiles = record

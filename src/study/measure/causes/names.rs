@@ -8,8 +8,8 @@ use crate::record::{Cause, CauseKind, DueKind, DueTo};
 use cluster::Detail;
 use cluster::{EdgeId, Link, RootCause};
 use model::EventId;
+use model::Step;
 use model::Target;
-use model::{Action, actions_in_any_version};
 use model::{FaultKind, Model};
 
 impl ModelParts<'_> {
@@ -153,12 +153,12 @@ impl ModelParts<'_> {
             kind @ FaultKind::Config { .. } => (DueKind::Config, kind.label(model)),
             kind => (DueKind::Fault, kind.label(model)),
         };
-        let leaking = |leaks: &dyn Fn(&Action<'_>) -> bool| {
+        let leaking = |leaks: &dyn Fn(&Step) -> bool| {
             let service = service as usize;
             let targets = (0..model.services[service].endpoints.len())
                 .map(|endpoint| Target { service, endpoint });
             let targets = targets.filter(|target| {
-                Action::any(&actions_in_any_version(model, *target), &|step| leaks(step))
+                Step::any(model.steps_in_any_version(*target), &|step| leaks(step))
             });
             let names = Vec::from_iter(targets.map(|target| model.target_name(target)));
             if names.is_empty() {
@@ -173,8 +173,11 @@ impl ModelParts<'_> {
             RootCause::Quota => (DueKind::Quota, format!("CPU quota of {name}")),
             RootCause::Cold => (DueKind::ColdCode, format!("cold code of {name}")),
             RootCause::Unhealthy => {
-                let timeout = model.service_options(service as usize).startup_timeout;
-                let probe = match (&model.services[service as usize].liveness, timeout) {
+                let timeout = model.services[service as usize].lifecycle.startup_timeout;
+                let probe = match (
+                    &model.services[service as usize].lifecycle.liveness,
+                    timeout,
+                ) {
                     (_, None) => "liveness",
                     (None, _) => "startup",
                     _ => "startup or liveness",
@@ -198,7 +201,7 @@ impl ModelParts<'_> {
             RootCause::KilledSteps => (DueKind::Step, format!("`kill_at` stops steps of {name}")),
             RootCause::HandlerPause => (DueKind::Step, format!("a handler pauses {name}")),
             RootCause::Variable(number) => {
-                let variable = &model.variables()[number as usize].name;
+                let variable = &model.variables[number as usize].name;
                 (
                     DueKind::Step,
                     format!("a step of {name} that depends on the variable {variable}"),
@@ -209,7 +212,7 @@ impl ModelParts<'_> {
                 DueKind::Leak,
                 format!(
                     "{name} leaks memory{}",
-                    leaking(&|step| matches!(step, Action::Allocate { leaks: true, .. }))
+                    leaking(&|step| matches!(step, Step::Leak(_)))
                 ),
             ),
             RootCause::LeakedConnections => (
@@ -217,7 +220,7 @@ impl ModelParts<'_> {
                 format!(
                     "{name} leaks connections{}",
                     leaking(
-                        &|step| matches!(step, Action::Hold { options, .. } if options.leak > 0.0 || options.leaks_on_failure)
+                        &|step| matches!(step, Step::Hold { usage, .. } if usage.leak > 0.0 || usage.leaks_on_failure)
                     )
                 ),
             ),

@@ -136,7 +136,7 @@ fn service(model: &Model, s: usize) -> ServiceSettings {
         1.0 - f64::from(1 + phantoms) / f64::from(it.instances.max(1) + phantoms)
     };
     let preserves = matches!(&it.discovery, Discovery::Lease(lease) if lease.self_preservation > left(lease.registry));
-    let refuse = model.service_options(s).refuse.as_ref();
+    let refuse = model.services[s].admission.refuse.as_ref();
     let is_rule = |own: &model::Refuse| {
         let is_alone = it.admission.layers.is_empty() || own.concurrency.is_none();
         is_alone && !own.workloads.is_empty() && own.queue_length.is_none()
@@ -146,31 +146,31 @@ fn service(model: &Model, s: usize) -> ServiceSettings {
     let features = [
         (
             F::VaryingWorkers,
-            is_resized || model.service_options(s).worker_growth.is_some(),
+            is_resized || model.services[s].server.worker_growth.is_some(),
         ),
         (F::Refuses, refuse.is_some_and(is_rule)),
-        (F::Cores, it.scheduling != Scheduling::Fcfs),
+        (F::Cores, it.server.scheduling != Scheduling::Fcfs),
         (
             F::SpareCores,
-            matches!(it.scheduling, Scheduling::ProcessorSharing { cores } if cores > it.cores()),
+            matches!(it.server.scheduling, Scheduling::ProcessorSharing { cores } if cores > it.cores()),
         ),
         (F::Partitions, has_partitions),
         (F::Replication, it.has_leader()),
         (F::Standby, it.standby.is_some()),
         (F::Discovery, it.discovery != Discovery::Static),
-        (F::Connections, it.connections.is_some()),
+        (F::Connections, it.balancing.connections.is_some()),
         (
             F::Weights,
-            matches!(&it.balancer, BalancerConfig::Weighted { weights } if !weights.iter().all_equal()),
+            matches!(&it.balancing.balancer, BalancerConfig::Weighted { weights } if !weights.iter().all_equal()),
         ),
         (
             F::Hashing,
             matches!(
-                it.balancer,
+                it.balancing.balancer,
                 BalancerConfig::Maglev { .. } | BalancerConfig::ConsistentHash { .. }
             ),
         ),
-        (F::Shards, it.shard_size.is_some()),
+        (F::Shards, it.balancing.shard_size.is_some()),
         (F::SelfPreservation, preserves),
     ];
     let used = features.into_iter().filter(|(_, is_used)| *is_used);

@@ -40,7 +40,7 @@ pub(super) fn of_services() -> Vec<Row> {
     t.mean("batches.full", Ratio, Neither, |it| per(it.full as f64, it.count as f64))
         .help("Share of the batches with `max_size` requests. Busy workers have room for more while this is low");
     t.from(0).only("with `batching`", |parts, s| {
-        parts.model.services[s].batching.is_some()
+        parts.model.services[s].server.batching.is_some()
     });
     t.finish()
 }

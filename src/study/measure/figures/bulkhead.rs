@@ -109,7 +109,7 @@ impl Slots {
     pub(crate) fn of_pools(model: &Model) -> impl Iterator<Item = Self> {
         model.pools().map(|(number, pool)| {
             let service = &model.services[number];
-            let is_shared = model.pool_options(number, pool).is_shared;
+            let is_shared = pool.is_shared;
             Self {
                 each: pool.size.into(),
                 callers: if is_shared {

@@ -114,7 +114,7 @@ impl BusiestRecorder {
         // The capacity of a single instance is not known once a push or `worker_growth` has changed it.
         let is_resized = |s: usize| {
             let mut revisions = model.revisions.iter();
-            model.service_options(s).worker_growth.is_some()
+            model.services[s].server.worker_growth.is_some()
                 || revisions
                     .any(|it| it.service == s && it.settings.cores() != model.services[s].cores())
         };

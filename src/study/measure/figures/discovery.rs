@@ -143,7 +143,7 @@ pub(super) fn kind() -> ComponentKind {
     t.time("start_detected_ms.mean", |d| d.starts.mean_ms())
         .help("Time from such a start until the caller uses the instance");
     t.from(first).only("with a `preset`", |parts, service| {
-        model::discovery_preset(parts.model, service).is_some()
+        parts.model.services[service].discovery_preset.is_some()
     });
     ComponentKind {
         key: "discovery",
@@ -163,7 +163,7 @@ pub(super) fn kind() -> ComponentKind {
 fn name(model: &model::Model, id: usize) -> Option<&'static str> {
     let (service, has_preset) = (
         &model.services[id],
-        model::discovery_preset(model, id).is_some(),
+        model.services[id].discovery_preset.is_some(),
     );
     match service.discovery {
         Method::Lease(_) if has_preset => Some("eureka"),

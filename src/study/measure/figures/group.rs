@@ -11,7 +11,6 @@ use crate::record::Value;
 use clock::{Duration, Instant};
 use cluster::GroupFact;
 use model::{LatencyQuantile, Replication, ReplicationProtocol, Service, ServiceId};
-use model::{failover_agent, standby_lag};
 use stats::Histogram;
 
 /// Counts the events in one group of replicas.
@@ -261,7 +260,7 @@ pub(super) fn kind() -> ComponentKind {
     t.sum("lost_writes.at_least", Less, |g| g.counts.lost_writes)
         .help("The same without the writes that were on their way to the standby, whose number is not known")
         .only("with a `preset` and no `lag`", |parts, group| {
-            let agent = service(parts, group).and_then(|id| failover_agent(parts.model, id));
+            let agent = service(parts, group).and_then(|id| parts.model.services[id].failover_agent());
             agent.is_some() && !has_lag(parts, group)
         });
     ComponentKind {
@@ -283,7 +282,7 @@ fn replication<'a>(parts: &ModelParts<'a>, group: usize) -> Option<&'a Replicati
 }
 
 fn has_lag(parts: &ModelParts<'_>, group: usize) -> bool {
-    service(parts, group).is_some_and(|id| standby_lag(parts.model, id).is_some())
+    service(parts, group).is_some_and(|id| parts.model.services[id].standby_lag().is_some())
 }
 
 fn service(parts: &ModelParts<'_>, group: usize) -> Option<ServiceId> {

@@ -3,7 +3,6 @@
 use crate::measure::exposure::Exposure;
 use crate::measure::figures::bulkhead::Slots;
 use cluster::{Edge, LimitOwner, TransactionStep, World};
-use model::FaultKind::{Crash, CrashLeader};
 use model::{Model, ZoneId};
 use std::collections::BTreeSet;
 use std::sync::OnceLock;
@@ -53,6 +52,5 @@ impl<'a> ModelParts<'a> {
 
 fn can_crash(model: &Model) -> bool {
     let mut kinds = model.faults.iter().map(|fault| &fault.kind);
-    kinds.any(|kind| matches!(kind, Crash { .. } | CrashLeader { .. }))
-        || (0..model.services.len()).any(|it| model.may_crash(it))
+    kinds.any(|kind| kind.takes_down()) || (0..model.services.len()).any(|it| model.may_crash(it))
 }

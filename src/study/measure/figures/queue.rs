@@ -15,8 +15,8 @@ use crate::measure::metrics::Unit::{Count, Ratio};
 use crate::measure::observed::per;
 use clock::{Duration, Instant};
 use cluster::MessageFact;
+use model::Acks;
 use model::Model;
-use model::{Acks, queue_settings};
 use stats::{Backlog, Gauge, Histogram};
 
 /// Counts the events of one queue.
@@ -411,8 +411,7 @@ pub(super) fn kind() -> ComponentKind {
         .help("Messages that were lost on the way or with a leader although their `publish` had succeeded, including those of the warm-up")
         .only("with `replicas`, or a producer that waits for no acknowledgement", |parts, q| {
             let queue = &parts.model.queues[q];
-            let settings = queue_settings(parts.model, queue);
-            settings.replicas.count > 1 || settings.acks == Acks::None || !queue.producer.wait
+            queue.replicas.count > 1 || queue.acks == Acks::None || !queue.producer.wait
         });
     t.sum("replayed", Neither, |q| q.counts.replayed)
         .help("Finished messages that came back: replayed by a rollback, or not committed by a lost consumer");

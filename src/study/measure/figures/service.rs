@@ -178,7 +178,8 @@ pub(crate) struct WorkerCount {
 pub(crate) fn usable_cores(model: &Model, s: usize) -> f64 {
     let own = &model.services[s];
     let revisions = model.revisions.iter();
-    let revisions = revisions.filter(|it| it.service == s && own.scheduling != Scheduling::Fcfs);
+    let revisions =
+        revisions.filter(|it| it.service == s && own.server.scheduling != Scheduling::Fcfs);
     revisions
         .map(|it| it.settings.cores())
         .fold(own.cores(), f64::max)
@@ -199,10 +200,10 @@ impl ServiceSize {
         Self {
             busy: count(
                 usable_cores(model, s),
-                service.scheduling == Scheduling::Fcfs,
+                service.server.scheduling == Scheduling::Fcfs,
             ),
             workers: count(service.workers.into(), true),
-            memory: service.memory,
+            memory: service.server.memory,
         }
     }
 
@@ -275,7 +276,7 @@ pub(super) fn kind() -> ComponentKind {
     )
     .only("with `processor_sharing`", |parts, s| {
         matches!(
-            parts.model.services[s].scheduling,
+            parts.model.services[s].server.scheduling,
             Scheduling::ProcessorSharing { .. }
         )
     });
@@ -300,19 +301,19 @@ pub(super) fn kind() -> ComponentKind {
     t.sum("skipped", Less, |s| s.totals.skipped)
         .help("Optional steps that degraded instances left out")
         .only("with `degrade`", |parts, s| {
-            parts.model.services[s].degrade.is_some()
+            parts.model.services[s].admission.degrade.is_some()
         });
     t.sum("ejections", Neither, |s| s.totals.ejections)
         .help("How often a caller instance ejected an instance")
         .only("with `outlier_ejection`", |parts, s| {
-            parts.model.services[s].outlier_ejection.is_some()
+            parts.model.services[s].balancing.outlier_ejection.is_some()
         });
     quota(&mut t);
     restarts(&mut t);
     t.sum("failed_starts", Less, |s| s.totals.failed_starts)
         .help("How often the start-up steps of an instance failed")
         .only("with `startup.steps`", |parts, s| {
-            parts.model.services[s].startup_steps.is_some()
+            parts.model.services[s].lifecycle.startup_steps.is_some()
         });
     t.mean("instances_up", Count, Neither, |s| s.over_time(s.totals.up))
         .help("Mean number of instances that were up")
@@ -375,7 +376,8 @@ fn quota(t: &mut Table<Service>) {
         per(s.totals.throttled as f64, running as f64)
     })
     .help("Share of the time in which an instance was throttled");
-    let has_quota = |parts: &ModelParts<'_>, s: usize| parts.model.services[s].quota.is_some();
+    let has_quota =
+        |parts: &ModelParts<'_>, s: usize| parts.model.services[s].server.quota.is_some();
     t.from(first).only("with `quota`", has_quota);
 }
 
@@ -387,7 +389,7 @@ fn exhausted(t: &mut Table<Service>) {
         .help("Share of the time in which the service ran out of cores")
         .only("with `processor_sharing` and no `quota`", |parts, s| {
             let service = &parts.model.services[s];
-            service.scheduling != Scheduling::Fcfs && service.quota.is_none()
+            service.server.scheduling != Scheduling::Fcfs && service.server.quota.is_none()
         });
     t.exhausted("exhausted.queue", Owner::Service, Resource::Queue)
         .help("Share of the time in which the queue of the service was full")

@@ -188,7 +188,7 @@ impl<'a> Recorder<'a> {
             if service.has_leader() {
                 it.groups.push((s, GroupRecorder::of(service)));
             }
-            if let Some(batching) = service.batching {
+            if let Some(batching) = service.server.batching {
                 it.batches.insert(s, Batches::of(batching));
             }
         }

@@ -35,7 +35,7 @@ pub(crate) struct Recurring {
 impl Recurring {
     /// The recurring faults of a model, before any has struck.
     pub(super) fn all(model: &Model) -> Vec<Self> {
-        let startups = model.services.iter().map(|s| s.startup.mean_ns());
+        let startups = model.services.iter().map(|s| s.lifecycle.startup.mean_ns());
         let startup = startups.fold(0.0, f64::max);
         let faults = model.faults.iter().enumerate();
         let recurring = faults.filter_map(|(number, fault)| {

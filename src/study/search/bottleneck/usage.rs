@@ -117,7 +117,10 @@ fn of_service(service: &Service, variant: &Variant<'_>) -> Usage {
     let held = share(Figure::WorkersHeld).unwrap_or(busy);
     let waiting = mean(Figure::MeanQueueLength).unwrap_or(0.0);
     let room = service.queue_capacity.map_or(f64::INFINITY, f64::from);
-    let is_shared = matches!(service.scheduling, Scheduling::ProcessorSharing { .. });
+    let is_shared = matches!(
+        service.server.scheduling,
+        Scheduling::ProcessorSharing { .. }
+    );
     let is_throttled = mean(Figure::ThrottledTime) >= Some(1.0 - SATURATED);
     let of_cores = is_shared
         && (busy >= QUEUEING && service.cores() < service.workers.into()
@@ -192,6 +195,7 @@ fn per_second(algorithm: &RateAlgorithm) -> f64 {
 /// The throughput of a service that has more workers than its `contention` lets work well.
 fn of_contention(service: &Service, variant: &Variant<'_>) -> Option<Usage> {
     let contention = service
+        .server
         .contention
         .filter(|it| it.peak() < service.cores())?;
     let at_once = variant.mean(Figure::Utilization.of(service))? * service.cores();
@@ -264,10 +268,7 @@ fn of_queue(
     let mut consumers = queue.consumers.iter().map(|it| &model.services[it.service]);
     let is_narrow = at_once < queue.partitions.into() || consumers.any(|it| refused(it).is_some());
     // With `concurrency`, messages wait in their partitions while workers are idle.
-    let has_threads = model::queue_settings(model, queue)
-        .poll_loop
-        .concurrency
-        .is_some();
+    let has_threads = queue.poll_loop.concurrency.is_some();
     let has_idle_partitions = is_narrow && !has_threads && partition < Some(QUEUEING);
     if queue.sharing != Sharing::Competing && !has_idle_partitions {
         let consumer = &model.services[queue.consumers.first()?.service];

@@ -369,7 +369,7 @@ fn only_waits(model: &Model, service: ServiceId) -> Option<Duration> {
     let (mut waits, mut computes) = (Vec::new(), false);
     for step in steps(&model.services[service]) {
         match step {
-            Step::Wait(time) => waits.push(time.mean_ns()),
+            Step::Wait(time) | Step::Pause(time) => waits.push(time.mean_ns()),
             Step::Compute(_) => computes = true,
             _ => {}
         }

@@ -113,16 +113,18 @@ fn zones_differ(model: &Model) -> bool {
     between.latency.mean_ns() > within.latency.mean_ns() + NEAR
         || between.loss > RELIABLE
         || !model.network.links.is_empty()
-        || (0..model.services.len()).any(|at| model.custom_balancer(at).is_some())
+        || (0..model.services.len())
+            .any(|at| model.services[at].balancing.custom.as_ref().is_some())
         || services.any(|it| {
-            it.priority.is_some() || matches!(it.balancer, BalancerConfig::ZoneAware { .. })
+            it.balancing.priority.is_some()
+                || matches!(it.balancing.balancer, BalancerConfig::ZoneAware { .. })
         })
 }
 
 /// Whether no instance of a service has a role, a weight, keys or partitions of its own.
 fn are_alike(model: &Model, at: ServiceId) -> bool {
     let service = &model.services[at];
-    let balancer = match &service.balancer {
+    let balancer = match &service.balancing.balancer {
         BalancerConfig::ZoneAware { within, .. } => within,
         other => other,
     };
@@ -137,6 +139,6 @@ fn are_alike(model: &Model, at: ServiceId) -> bool {
             | BalancerConfig::RoundRobin
             | BalancerConfig::LeastRequests { .. }
             | BalancerConfig::PeakEwma { .. }
-    ) && model.custom_balancer(at).is_none();
+    ) && model.services[at].balancing.custom.as_ref().is_none();
     is_even && !service.has_leader() && !has_partitions && !is_infrastructure
 }

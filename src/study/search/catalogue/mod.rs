@@ -26,7 +26,6 @@ use crate::trials::scales;
 use clock::Duration;
 use entry::Element;
 use itertools::{Itertools, chain};
-use model::reconciler_settings;
 use model::{Discovery, Loaded, Model, Place, ServiceId, Source, Strategy, Workload};
 use places::{groups, inside, instances};
 use rates::stated;
@@ -144,7 +143,7 @@ fn failovers(Loaded { model, sources }: &Loaded) -> Vec<Entry> {
         let stated = stated(sources, Some(&service.name), Kind::Failover.name())?;
         let element = Element::of(FAULTS, json!({"crash": {"leader": service.name}}));
         let name = format!("{} failover", service.name);
-        let down_s = match model::failover_agent(model, at) {
+        let down_s = match model.services[at].failover_agent() {
             Some(_) => scales::promotion(service).ceil(),
             None => (promotion.mean_ns() / 3e9).ceil().clamp(1.0, 10.0),
         };
@@ -218,12 +217,14 @@ fn strategy(model: &Model, at: ServiceId) -> Option<Value> {
     let service = &model.services[at];
     let is_fixed =
         service.has_leader() || model.queues.iter().any(|queue| queue.broker == Some(at));
-    let can_follow = |(own, _)| match own {
+    let can_follow = |own| match own {
         Strategy::RollingUpdate { .. } => !is_fixed,
         Strategy::BlueGreen => !is_fixed && service.autoscale.is_none(),
         _ => true,
     };
-    if reconciler_settings(model, at)
+    if model.services[at]
+        .lifecycle
+        .reconciler
         .strategy
         .is_some_and(can_follow)
     {

@@ -6,15 +6,13 @@ use super::places::place_keys;
 use super::rates::{Rate, is_assumed};
 use clock::Duration;
 use model::{CrashMode, FaultKind, Loaded, Model, Occurrence, Sources};
-use model::{Disruption, disruption, fault_events, fault_label, parse_duration};
+use model::{fault_events, parse_duration};
 use serde_json::Value;
 
 /// The model's own entries, each with whether it recurs, and so has a rate.
 pub(super) fn entries(Loaded { model, sources }: &Loaded) -> Vec<(Entry, bool)> {
     let mut entries = Vec::new();
-    for ((number, (fault, event)), keys) in
-        fault_events(model).enumerate().zip(list(sources, FAULTS))
-    {
+    for ((fault, event), keys) in fault_events(model).zip(list(sources, FAULTS)) {
         let key = event.path;
         let rate = match &fault.when {
             Occurrence::Once { .. } => None,
@@ -28,12 +26,7 @@ pub(super) fn entries(Loaded { model, sources }: &Loaded) -> Vec<(Entry, bool)> 
         let recurs = rate.is_some();
         let rate = rate.unwrap_or_else(|| Rate::guessed(key));
         for kind in fault.by_clock(model) {
-            let mut entry = of_fault(
-                model,
-                (&kind, disruption(model, number)),
-                &fault.when,
-                &keys,
-            );
+            let mut entry = of_fault(model, &kind, &fault.when, &keys);
             entry.rates.push(rate.clone());
             entries.push((entry, recurs));
         }
@@ -74,21 +67,16 @@ pub(super) fn list(sources: &Sources, path: &str) -> Vec<Value> {
     elements
 }
 
-fn of_fault(
-    model: &Model,
-    (kind, disruption): (&FaultKind, Option<Disruption>),
-    when: &Occurrence,
-    keys: &Value,
-) -> Entry {
+fn of_fault(model: &Model, kind: &FaultKind, when: &Occurrence, keys: &Value) -> Entry {
     match *kind {
-        FaultKind::Crash { place, mode } if disruption.is_none() => match mode {
+        FaultKind::Crash { place, mode } => match mode {
             CrashMode::Refuse => Entry::at(model, place, Way::Refusing),
             CrashMode::Blackhole => Entry::at(model, place, Way::Silent),
         },
         FaultKind::Slow { place, factor } if factor > 1.0 => {
             Entry::at(model, place, Way::Slow(factor))
         }
-        FaultKind::Errors { place, ratio } => Entry::at(model, place, Way::Failing(ratio)),
+        FaultKind::Errors { place, ratio, .. } => Entry::at(model, place, Way::Failing(ratio)),
         FaultKind::Surge { workload, factor } if factor > 1.0 => {
             Entry::surge(model, &[workload], factor)
         }
@@ -111,7 +99,7 @@ fn of_fault(
                 settings.extend(place_keys(model, place));
             }
             let elements = vec![Element::of(FAULTS, keys)];
-            Entry::new(fault_label(model, kind, disruption), Kind::Own, elements)
+            Entry::new(kind.label(model), Kind::Own, elements)
         }
     }
 }

@@ -114,7 +114,7 @@ fn repairs(model: &Model, time: Duration) -> impl Iterator<Item = (String, Vec<S
         };
         let how = match fault.kind {
             FaultKind::Surge { .. } => return None,
-            FaultKind::Crash { .. } | FaultKind::CrashLeader { .. } | FaultKind::Pause { .. } => {
+            ref kind if kind.takes_down() || matches!(kind, FaultKind::Pause { .. }) => {
                 "a restart or a replacement"
             }
             _ => "a repair",
@@ -168,7 +168,7 @@ fn actions(
         matches!(
             (&it.kind, &it.when),
             (
-                FaultKind::Crash { .. },
+                FaultKind::Crash { .. } | FaultKind::Stop { .. } | FaultKind::Drain { .. },
                 Occurrence::Once { lasts: None, .. }
             )
         )
@@ -271,7 +271,7 @@ fn actions(
         }
     }
     let is_stored = |it: &&Variable| it.scope == VariableScope::Model && it.follows.is_none();
-    for Variable { name, .. } in model.variables().iter().filter(is_stored).take(SERVICES) {
+    for Variable { name, .. } in model.variables.iter().filter(is_stored).take(SERVICES) {
         let service = format!("{{endpoints: {{reset: [reset: {name}]}}}}");
         let workload = format!("{{target: by-hand.reset, batch: {{size: 1, at: {at}}}}}");
         all.push((

@@ -32,7 +32,8 @@ impl Hardware {
             let (always, added) = more_instances(before, after);
             let count = f64::from(after.max_instances());
             hardware.price.instances += added;
-            let is_larger = after.cores() > before.cores() || after.memory != before.memory;
+            let is_larger =
+                after.cores() > before.cores() || after.server.memory != before.server.memory;
             hardware.price.at_most |= added > always || is_larger && after.autoscale.is_some();
             hardware.size += f64::from(always) + HALF * f64::from(added - always);
             let (before, after) = most_grown(old, new, at);
@@ -43,7 +44,7 @@ impl Hardware {
             let growth = cores / stated_cores(before);
             hardware.price.cores += count * cores * old.cpu_share(at);
             hardware.size += LARGER * count * growth;
-            if let Some((before, after)) = before.memory.zip(after.memory) {
+            if let Some((before, after)) = before.server.memory.zip(after.server.memory) {
                 let more = after.limit.saturating_sub(before.limit) as f64;
                 hardware.price.memory_mib += count * more / MIB;
                 hardware.size += HALF * count * more / before.limit as f64;
@@ -96,7 +97,7 @@ impl Hardware {
 
 /// The cores of an instance, also those that its workers cannot keep busy.
 fn stated_cores(service: &Service) -> f64 {
-    match service.scheduling {
+    match service.server.scheduling {
         Scheduling::ProcessorSharing { cores } if cores.is_finite() => cores,
         _ => service.cores(),
     }
@@ -115,7 +116,7 @@ fn most_grown<'m>(old: &'m Model, new: &'m Model, at: usize) -> (&'m Service, &'
     let own = revisions.filter(|(a, b)| {
         (a.service, a.version, a.config) == (at, b.version, b.config) && b.service == at
     });
-    let memory = |it: &Service| it.memory.map_or(1.0, |it| it.limit as f64);
+    let memory = |it: &Service| it.server.memory.map_or(1.0, |it| it.limit as f64);
     let growth = |(a, b): &(&Service, &Service)| b.cores() / a.cores() * memory(b) / memory(a);
     let first = (&old.services[at], &new.services[at]);
     let own = own.map(|(a, b)| (&a.settings, &b.settings));

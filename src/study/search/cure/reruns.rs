@@ -382,7 +382,7 @@ fn settings(incident: &Incident, model: &Model) -> Vec<Candidate> {
             .position(|service| service.name == name);
         let mut settings = Vec::new();
         if let Some(number) = number {
-            let (service, options) = (&model.services[number], model.service_options(number));
+            let service = &model.services[number];
             let mut add = |is_set: bool, key: &str, words: &str, noun| {
                 let path = format!("services.{name}.{key}");
                 settings.extend(is_set.then(|| Candidate {
@@ -400,32 +400,35 @@ fn settings(incident: &Incident, model: &Model) -> Vec<Candidate> {
             match mechanism {
                 Mechanism::Restarts => {
                     add(
-                        service.liveness.is_some(),
+                        service.lifecycle.liveness.is_some(),
                         "liveness",
                         "liveness probe of",
                         "a liveness probe",
                     );
                     add(
-                        options.startup_timeout.is_some(),
+                        service.lifecycle.startup_timeout.is_some(),
                         "startup.timeout",
                         "startup probe of",
                         "a startup probe",
                     );
                 }
                 Mechanism::ColdCode => add(
-                    service.warm_up.is_some(),
+                    service.lifecycle.warm_up.is_some(),
                     "warm_up",
                     "cold code of",
                     "a `warm_up`",
                 ),
                 Mechanism::Contention => add(
-                    service.contention.is_some(),
+                    service.server.contention.is_some(),
                     "contention",
                     "contention at",
                     "`contention`",
                 ),
                 Mechanism::MemoryPressure => add(
-                    options.memory_pressure.is_some(),
+                    service
+                        .server
+                        .memory
+                        .is_some_and(|it| it.pressure.is_some()),
                     "memory.pressure",
                     "memory pressure at",
                     "`memory.pressure`",

@@ -20,7 +20,7 @@ use crate::trials::stress::{self, loss};
 use crate::trials::times::Times;
 use clock::Duration;
 use itertools::Itertools;
-use model::{Action, Event, EventId, has_action, timeline};
+use model::{Event, EventId, Step, timeline};
 use model::{LatencyQuantile, Model, QuantileLimits, Set};
 
 /// The seconds that are kept before an event and after an incident, so that queues and breakers are as they would be.
@@ -247,19 +247,18 @@ fn concentrated(limits: &QuantileLimits, kept: f64, is_slow: bool) -> QuantileLi
 
 /// Whether something builds up over a run, so that the time before an event matters.
 fn has_slow_state(model: &Model) -> bool {
-    let builds_up = |step: &Action<'_>| match step {
-        Action::Cache { .. } | Action::Allocate { leaks: true, .. } => true,
-        Action::Hold { options, .. } => options.leak > 0.0 || options.leaks_on_failure,
+    let builds_up = |step: &Step| match step {
+        Step::Cache(_) | Step::Leak(_) => true,
+        Step::Hold { usage, .. } => usage.leak > 0.0 || usage.leaks_on_failure,
         _ => false,
     };
     let mut services = model.services.iter().enumerate();
-    !model.variables().is_empty()
+    !model.variables.is_empty()
         || services.any(|(id, service)| {
-            let options = model.service_options(id);
             service.autoscale.is_some()
-                || options.recycle.is_some()
-                || !options.periodic.is_empty()
-                || has_action(model, id, builds_up)
+                || service.lifecycle.recycle.is_some()
+                || !service.periodic.is_empty()
+                || model.has_step(id, builds_up)
         })
 }
 

@@ -259,7 +259,7 @@ fn of_zone(model: &Model, id: usize) -> Footprint {
 
 /// The `cores` of a service's instances, as the model states them.
 pub(super) fn stated_cores(model: &Model, id: usize) -> Option<f64> {
-    match model.services[id].scheduling {
+    match model.services[id].server.scheduling {
         Scheduling::ProcessorSharing { cores } if cores < UNLIMITED_CORES => {
             Some(rounded(cores * model.cpu_share(id)))
         }

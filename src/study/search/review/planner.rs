@@ -108,7 +108,7 @@ impl<'a> Planner<'a> {
         let services = &setup.model.services;
         let spared = Vec::from_iter(services.iter().positions(|service| {
             let is_blind = service.discovery == Discovery::Static
-                && service.outlier_ejection.is_none()
+                && service.balancing.outlier_ejection.is_none()
                 && !is_consumer(&setup.model, &service.name);
             service.max_instances() == 1 || service.has_leader() || is_blind
         }));

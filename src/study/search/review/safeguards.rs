@@ -10,8 +10,7 @@ use crate::search::catalogue::{self, DEPLOYMENTS, catalogue, yaml};
 use crate::search::cure::{Id, Lever, Recipe, listed, moved};
 use itertools::Itertools;
 use model::{
-    Action, CallSite, Caller, EndpointKind, EventId, actions, endpoint_kind, timeline,
-    written_calls,
+    CallSite, Caller, EndpointKind, EventId, Step, endpoint_kind, timeline, written_calls,
 };
 use model::{Loaded, Model, RollbackMode, Set, Target};
 
@@ -132,14 +131,13 @@ pub(super) fn fallback(own: &Loaded, name: &str) -> Option<Proposal> {
 
 /// Whether the endpoint that makes a call makes none of the `others`, or also writes or holds a connection.
 fn is_needed(model: &Model, call: &CallSite, others: &[CallSite]) -> bool {
-    use Action::{Hold, Transaction, Write};
+    use Step::{Hold, Transaction, Write};
     let Caller::Endpoint(endpoint) = call.caller else {
         return false;
     };
-    let writes =
-        |step: &Action<'_>| matches!(step, Hold { .. } | Write { .. } | Transaction { .. });
+    let writes = |step: &Step| matches!(step, Hold { .. } | Write { .. } | Transaction { .. });
     others.iter().all(|other| other.caller != call.caller)
-        || Action::any(&actions(model, endpoint), &writes)
+        || Step::any(model.steps(endpoint), &writes)
 }
 
 /// `None` if it changes nothing.

@@ -37,7 +37,7 @@ impl Demand {
             // An instance uses no more than one node.
             let nodes = node_cores(model, at).map_or(0.0, |node| cores / node);
             // With a quota, the utilization has only a part of the wait for cores.
-            let used = match service.quota {
+            let used = match service.server.quota {
                 Some(_) if waits > 0.0 => cores / model.cpu_share(at) / service.cores(),
                 _ => busy * (1.0 - waits) * instances,
             };

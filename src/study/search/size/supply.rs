@@ -5,7 +5,7 @@ use crate::record::bottleneck::{Bottleneck, Limit, Resource};
 use clock::Duration;
 use itertools::Itertools;
 use model::{Model, Scheduling, ServiceId};
-use model::{is_stateful, reconciler_settings, stays_on_node};
+use model::{is_stateful, stays_on_node};
 
 /// Instances that move to other nodes within this time are back when a loss is measured.
 pub(super) const QUICK_MOVE: Duration = Duration::from_secs(30);
@@ -59,7 +59,7 @@ impl Supply {
             _ if scales_out(model, id) => Unit::Instances,
             _ if short.limit.is_some_and(|limit| limit != Limit::Bursts) => return None,
             (Resource::Cores, _) if service.cores() < service.workers.into() => Unit::Cores,
-            (Resource::Cores, _) if matches!(service.scheduling, Scheduling::ProcessorSharing { cores } if cores <= service.cores()) => {
+            (Resource::Cores, _) if matches!(service.server.scheduling, Scheduling::ProcessorSharing { cores } if cores <= service.cores()) => {
                 Unit::Cores
             }
             (Resource::Cores | Resource::Workers, _) => Unit::Workers,
@@ -129,7 +129,7 @@ fn most_lost(model: &Model, id: ServiceId, loss: Survive, passed: Duration) -> u
     let moves = |zone: usize| {
         let (node, own) = (
             model.node_size(zone),
-            reconciler_settings(model, id).reschedule_after,
+            model.services[id].lifecycle.reconciler.reschedule_after,
         );
         node.is_limited()
             && model.needs_room(id)

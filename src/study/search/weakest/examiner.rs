@@ -90,12 +90,11 @@ impl<'a> Examiner<'a> {
             .iter()
             .flat_map(steps)
             .any(|it| matches!(it, Step::Transaction(_)));
-        let has_data =
-            has_transactions || !model.stores.is_empty() || !model.variables().is_empty();
+        let has_data = has_transactions || !model.stores.is_empty() || !model.variables.is_empty();
         let own = model
             .services
             .iter()
-            .map(|it| it.startup_steps.is_none() && !it.has_leader() && !has_data);
+            .map(|it| it.lifecycle.startup_steps.is_none() && !it.has_leader() && !has_data);
         let mut only_serves = Vec::from_iter(own);
         for service in model::infrastructure(model) {
             only_serves[service] = false;

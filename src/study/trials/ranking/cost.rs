@@ -2,7 +2,6 @@
 
 use itertools::{Itertools, chain};
 use model::Model;
-use model::price_of;
 use stats::Summary;
 use std::collections::BTreeMap;
 
@@ -58,7 +57,7 @@ impl Cost {
         let mut cost = Self::default();
         for (id, service) in model.services.iter().enumerate() {
             let path = |key| format!("services.{}.{key}", service.name);
-            let (instances, price) = (f64::from(service.instances), price_of(model, id));
+            let (instances, price) = (f64::from(service.instances), model.services[id].price);
             cost.add(path("instances"), instances).price = price;
             cost.add(path("workers"), service.workers.into()).is_free = true;
             // The price of an instance includes its cores.

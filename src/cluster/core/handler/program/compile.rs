@@ -2,11 +2,11 @@
 
 use super::{Hold, Op, Pc, Program, REFRESH, ServedBy, StepSite};
 use crate::core::{NONE, sampler};
-use model::{Action, handler_actions, with_wider_holds};
 use model::{
-    Cache, Condition, HoldOptions, Model, Policy, PolicyId, Reads, Revision, Service, ServiceId,
-    ServiceOptions, StepOptions, Target, VariableId,
+    Cache, Condition, HoldUsage, Model, Policy, PolicyId, Reads, Revision, Service, ServiceId,
+    Target, VariableId,
 };
+use model::{Step, with_wider_holds};
 use std::collections::BTreeMap;
 use std::ops::Range;
 
@@ -37,29 +37,21 @@ impl Program {
         program.batches = model
             .services
             .iter()
-            .map(|it| it.batching.is_some())
+            .map(|it| it.server.batching.is_some())
             .collect();
         let mut known = Known::new();
         for (caller, service) in model.services.iter().enumerate() {
-            let entries = program.endpoints(
-                (caller, 0),
-                (service, model.service_options(caller)),
-                &mut known,
-            );
+            let entries = program.endpoints((caller, 0), service, &mut known);
             program.entries.push(entries);
         }
         program.complete_sites(0, model, &model.policies, &[]);
-        for (number, revision) in model.revisions.iter().enumerate() {
+        for revision in &model.revisions {
             let (first, numbers) = (
                 program.sites.len(),
                 program.number_policies(model, revision),
             );
             let of = (revision.service, revision.version);
-            let entries = program.endpoints(
-                of,
-                (&revision.settings, model.revision_options(number)),
-                &mut known,
-            );
+            let entries = program.endpoints(of, &revision.settings, &mut known);
             program.complete_sites(first, model, &revision.policies, &numbers);
             program.policy_numbers.push(numbers);
             program.revisions.push(entries);
@@ -67,7 +59,7 @@ impl Program {
         let first = program.sites.len();
         program.served_by = None;
         for (service, shape) in model.services.iter().enumerate() {
-            let entry = program.startup(service, shape, model.service_options(service));
+            let entry = program.startup(service, shape);
             program.startups.push(entry);
         }
         program.complete_sites(first, model, &model.policies, &[]);
@@ -78,11 +70,7 @@ impl Program {
             .filter(|(_, it)| it.policies != model.policies)
         {
             let (first, numbers) = (program.sites.len(), program.policy_numbers[number].clone());
-            let entry = program.startup(
-                revision.service,
-                &revision.settings,
-                model.revision_options(number),
-            );
+            let entry = program.startup(revision.service, &revision.settings);
             program.complete_sites(first, model, &revision.policies, &numbers);
             program
                 .revised_startups
@@ -110,17 +98,11 @@ impl Program {
     }
 
     /// The first operation of the start-up steps of a service, if it has any.
-    fn startup(
-        &mut self,
-        service: ServiceId,
-        settings: &Service,
-        options: &ServiceOptions,
-    ) -> Option<Pc> {
-        settings.startup_steps.as_ref()?;
-        let steps = handler_actions(settings, options, settings.endpoints.len());
+    fn startup(&mut self, service: ServiceId, settings: &Service) -> Option<Pc> {
+        let steps = &settings.lifecycle.startup_steps.as_ref()?.steps;
         // Only a transaction would ask for the endpoint, and there is none.
         let endpoint = 0;
-        Some(self.body(Target { service, endpoint }, &steps))
+        Some(self.body(Target { service, endpoint }, steps))
     }
 
     /// Gives the sites from `first` on the calls of their fallbacks, and the `numbers` of their policies in a revision.
@@ -143,17 +125,17 @@ impl Program {
     fn endpoints(
         &mut self,
         (service, version): (ServiceId, u32),
-        (settings, options): (&Service, &ServiceOptions),
+        settings: &Service,
         known: &mut Known,
     ) -> Vec<Pc> {
         let entries = (0..settings.endpoints.len()).map(|endpoint| {
-            let steps = with_wider_holds(handler_actions(settings, options, endpoint), options);
+            let steps = with_wider_holds(&settings.endpoints[endpoint].steps, &settings.pools);
             let entry = self.here();
             self.served_by = self.served_by(service, &steps);
             if let Some(served_by) = self.served_by {
                 self.ops.push(Op::EnterGroup { served_by });
             }
-            if !settings.pacing.is_empty() {
+            if !settings.admission.pacing.is_empty() {
                 self.ops.push(Op::Pace);
             }
             let original = known
@@ -171,7 +153,7 @@ impl Program {
             self.share_caches(caches.clone(), &known.caches);
             // A shared cache also keeps its entries in a new version.
             for (step, first) in caches.clone().zip(original.unwrap_or_default()) {
-                if self.caches[step].1.is_shared && self.caches[first].1.is_shared {
+                if self.caches[step].is_shared && self.caches[first].is_shared {
                     self.cache_homes[step] = first as u32;
                 }
             }
@@ -192,7 +174,7 @@ impl Program {
             let holds_the_same = |other: &usize| {
                 let is_taken =
                     self.cache_homes[own.start..step].contains(&self.cache_homes[*other]);
-                !is_taken && self.caches[*other].0.content == self.caches[step].0.content
+                !is_taken && self.caches[*other].content == self.caches[step].content
             };
             let same = match alike {
                 Some(steps) => Some(steps.start + (step - own.start)),
@@ -225,14 +207,14 @@ impl Program {
 
     /// Which replicas may serve an endpoint of a replicated service, by what its steps do to the stores that the
     /// service owns.
-    fn served_by(&self, service: ServiceId, steps: &[Action<'_>]) -> Option<ServedBy> {
+    fn served_by(&self, service: ServiceId, steps: &[Step]) -> Option<ServedBy> {
         let from = self.reads[service]?;
-        let reads = Action::any(
+        let reads = Step::any(
             steps,
-            &|step| matches!(step, Action::Read { table, .. } if self.stores[table.store].1 == service),
+            &|step| matches!(step, Step::Read { table, .. } if self.stores[table.store].1 == service),
         );
-        let writes = Action::any(steps, &|step| {
-            matches!(step, Action::Write { .. } | Action::Replicate(_))
+        let writes = Step::any(steps, &|step| {
+            matches!(step, Step::Write { .. } | Step::Replicate(_))
         });
         Some(match (writes, reads) {
             (true, _) => ServedBy::Leader,
@@ -251,15 +233,15 @@ impl Program {
         self.samplers.len() as u32 - 1
     }
 
-    fn steps(&mut self, caller: Target, steps: &[Action<'_>]) {
+    fn steps(&mut self, caller: Target, steps: &[Step]) {
         for step in steps {
             self.step(caller, step);
         }
     }
 
-    fn step(&mut self, caller: Target, step: &Action<'_>) {
+    fn step(&mut self, caller: Target, step: &Step) {
         match step {
-            Action::Compute(d) => {
+            Step::Compute(d) => {
                 let sampler = self.sampler(d);
                 self.ops.push(if self.batches[caller.service] {
                     Op::Batch { sampler }
@@ -267,11 +249,11 @@ impl Program {
                     Op::Compute { sampler }
                 });
             }
-            Action::Wait(d) => {
+            Step::Wait(d) => {
                 let sampler = self.sampler(d);
                 self.ops.push(Op::Wait { sampler });
             }
-            Action::Call {
+            Step::Call {
                 target,
                 policy,
                 optional,
@@ -288,13 +270,13 @@ impl Program {
                     optional: *optional,
                 });
             }
-            Action::Parallel { branches, require } => self.parallel(caller, branches, *require),
-            Action::Pause(time) => {
+            Step::Parallel { branches, require } => self.parallel(caller, branches, *require),
+            Step::Pause(time) => {
                 let sampler = self.sampler(time);
                 self.ops.push(Op::Pause { sampler });
             }
-            Action::Choose(alternatives) => self.choose(caller, alternatives),
-            Action::Try {
+            Step::Choose(alternatives) => self.choose(caller, alternatives),
+            Step::Try {
                 steps,
                 timeout,
                 kill_at,
@@ -304,16 +286,16 @@ impl Program {
                 self.kill_times.extend(kill_at.map(|time| (at, time)));
                 self.try_step(caller, steps, *timeout, fallback.as_deref());
             }
-            Action::If {
+            Step::If {
                 condition,
                 then,
                 otherwise,
             } => self.if_step(caller, *condition, then, otherwise),
-            Action::Per { variable, step } => {
+            Step::Per { variable, step } => {
                 self.factors.insert(self.here(), *variable);
                 self.dependent_steps(caller, std::slice::from_ref(step), *variable);
             }
-            Action::Repeat { times, steps } => {
+            Step::Repeat { times, steps } => {
                 // After this operation and the jump over the body.
                 let body = self.here() + 2;
                 let times = *times;
@@ -322,56 +304,54 @@ impl Program {
                 self.body(caller, steps);
                 self.patch_jump(skip);
             }
-            Action::Hold {
+            Step::Hold {
                 pool,
-                options,
+                usage,
                 steps,
                 connect,
-            } => self.hold(caller, *pool as u32, *options, steps, connect.as_deref()),
-            &Action::Fail(ratio, outcome) => self.ops.push(Op::Fail { ratio, outcome }),
-            &Action::Crash(ratio) => self.ops.push(Op::Crash { ratio }),
-            &Action::Allocate { bytes, leaks } => self.ops.push(Op::Allocate { bytes, leaks }),
-            &Action::Invalidate { all } => self.ops.push(Op::Invalidate { all }),
-            &Action::Add { variable, amount } => self.ops.push(Op::Add { variable, amount }),
-            &Action::Reset(variable) => self.ops.push(Op::Reset { variable }),
-            Action::Transaction {
-                transaction,
-                options,
-            } => {
+            } => self.hold(caller, *pool as u32, *usage, steps, connect.as_deref()),
+            &Step::Fail(ratio, outcome) => self.ops.push(Op::Fail { ratio, outcome }),
+            &Step::Crash(ratio) => self.ops.push(Op::Crash { ratio }),
+            &Step::Allocate(bytes) => self.ops.push(Op::Allocate {
+                bytes,
+                leaks: false,
+            }),
+            &Step::Leak(bytes) => self.ops.push(Op::Allocate { bytes, leaks: true }),
+            &Step::Invalidate { all } => self.ops.push(Op::Invalidate { all }),
+            &Step::Increase(variable, amount) => self.ops.push(Op::Add { variable, amount }),
+            &Step::Decrease(variable, amount) => self.ops.push(Op::Add {
+                variable,
+                amount: -amount,
+            }),
+            &Step::Reset(variable) => self.ops.push(Op::Reset { variable }),
+            Step::Transaction(transaction) => {
                 // A step that a push or a version does not change keeps its number, and so its figures.
                 let mut known = self.known_transactions.iter();
-                let is_same = |&it: &usize| {
-                    self.transactions[it].1 == **transaction
-                        && self.transaction_options[it] == **options
-                };
+                let is_same = |&it: &usize| self.transactions[it].1 == **transaction;
                 let number = match known.position(is_same) {
                     Some(at) => self.known_transactions.remove(at) as u32,
                     None => {
                         self.transactions.push((caller, (**transaction).clone()));
-                        self.transaction_options.push((**options).clone());
+
                         self.transactions.len() as u32 - 1
                     }
                 };
                 self.ops.push(Op::Transaction { number });
             }
-            Action::Publish(queue) => self.ops.push(Op::Publish {
+            Step::Publish(queue) => self.ops.push(Op::Publish {
                 queue: *queue as u32,
             }),
-            Action::Replicate(entries) => {
+            Step::Replicate(entries) => {
                 let served_by = ServedBy::LeaderAfterCommit;
                 self.ops
                     .extend((0..*entries).map(|_| Op::EnterGroup { served_by }));
             }
-            Action::Cache {
-                cache,
-                options,
-                miss,
-            } => self.cache(caller, cache, options, miss),
-            Action::Read { table, fresh } => {
+            Step::Cache(cache) => self.cache(caller, cache),
+            Step::Read { table, fresh } => {
                 let read = self.read(caller.service, *table, *fresh);
                 self.ops.push(read);
             }
-            Action::Write {
+            Step::Write {
                 table,
                 if_unchanged,
                 once,
@@ -397,9 +377,9 @@ impl Program {
         &mut self,
         caller: Target,
         pool: u32,
-        options: HoldOptions,
-        steps: &[Action<'_>],
-        opening: Option<&[Action<'_>]>,
+        usage: HoldUsage,
+        steps: &[Step],
+        opening: Option<&[Step]>,
     ) {
         let (at, skip) = (self.jump_later(), self.jump_later());
         let (body, connect) = (self.body(caller, steps), self.here());
@@ -415,7 +395,8 @@ impl Program {
         };
         let connected = self.here();
         self.holds.push(Hold {
-            options,
+            usage,
+            connects: opening.is_some(),
             connect,
             connected,
         });
@@ -424,9 +405,9 @@ impl Program {
     fn try_step(
         &mut self,
         caller: Target,
-        steps: &[Action<'_>],
+        steps: &[Step],
         timeout: clock::Duration,
-        replacement: Option<&[Action<'_>]>,
+        replacement: Option<&[Step]>,
     ) {
         let (at, skip) = (self.jump_later(), self.jump_later());
         self.body(caller, steps);
@@ -440,13 +421,7 @@ impl Program {
         self.fallbacks.push(fallback..self.here());
     }
 
-    fn if_step(
-        &mut self,
-        caller: Target,
-        condition: Condition,
-        then: &[Action<'_>],
-        otherwise: &[Action<'_>],
-    ) {
+    fn if_step(&mut self, caller: Target, condition: Condition, then: &[Step], otherwise: &[Step]) {
         let at = self.jump_later();
         self.dependent_steps(caller, then, condition.variable);
         let skip = self.jump_later();
@@ -459,15 +434,15 @@ impl Program {
         self.patch_jump(skip);
     }
 
-    fn dependent_steps(&mut self, caller: Target, steps: &[Action<'_>], variable: VariableId) {
+    fn dependent_steps(&mut self, caller: Target, steps: &[Step], variable: VariableId) {
         let start = self.here();
         self.steps(caller, steps);
         self.dependent.push((start..self.here(), variable));
     }
 
-    fn cache(&mut self, caller: Target, step: &Cache, options: &StepOptions, miss: &[Action<'_>]) {
+    fn cache(&mut self, caller: Target, step: &Cache) {
         let cache = self.caches.len() as u32;
-        self.caches.push((step.clone(), options.clone()));
+        self.caches.push(step.clone());
         self.cache_homes.push(cache);
         self.cache_owners.push(caller.service as u32);
         let lookup = self.here();
@@ -493,11 +468,11 @@ impl Program {
                 });
                 self.ops.push(Op::End);
             }
-            self.body(caller, miss);
+            self.body(caller, &step.miss);
             self.patch_jump(skip);
             self.misses.push(lookup + 1..=self.here() - 1);
         } else {
-            self.steps(caller, miss);
+            self.steps(caller, &step.miss);
             self.misses.push(lookup + 1..=self.here());
             self.ops.push(Op::CacheFill { cache, lookup });
         }
@@ -522,14 +497,14 @@ impl Program {
     }
 
     /// Compiles steps that run as a task of their own; returns where they begin.
-    fn body(&mut self, caller: Target, steps: &[Action<'_>]) -> Pc {
+    fn body(&mut self, caller: Target, steps: &[Step]) -> Pc {
         let start = self.here();
         self.steps(caller, steps);
         self.ops.push(Op::End);
         start
     }
 
-    fn parallel(&mut self, caller: Target, branches: &[Vec<Action<'_>>], require: u32) {
+    fn parallel(&mut self, caller: Target, branches: &[Vec<Step>], require: u32) {
         let table = self.forks.len() as u32;
         self.forks.push(Box::default());
         self.ops.push(Op::Fork { table, require });
@@ -540,7 +515,7 @@ impl Program {
         self.patch_jump(skip);
     }
 
-    fn choose(&mut self, caller: Target, alternatives: &[(f64, Vec<Action<'_>>)]) {
+    fn choose(&mut self, caller: Target, alternatives: &[(f64, Vec<Step>)]) {
         let table = self.choices.len() as u32;
         self.choices.push(Box::default());
         self.ops.push(Op::Choose { table });

@@ -10,8 +10,7 @@ use crate::core::id::RevisionId;
 use clock::Duration;
 use engine::Sampler;
 use model::{
-    Cache, Condition, HoldOptions, PolicyId, Reads, ServiceId, StepOptions, Target, Transaction,
-    VariableId,
+    Cache, Condition, HoldUsage, PolicyId, Reads, ServiceId, Target, Transaction, VariableId,
 };
 use policy::Outcome;
 use policy::config::PolicyConfig;
@@ -128,7 +127,9 @@ pub(crate) struct StepSite {
 /// A `hold` step.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Hold {
-    pub(crate) options: HoldOptions,
+    pub(crate) usage: HoldUsage,
+    /// Whether it has steps that open a connection.
+    pub(crate) connects: bool,
     /// The operation after its body. The steps that open a connection begin there, and end with a jump to the body.
     pub(crate) connect: Pc,
     /// The end of these steps.
@@ -158,15 +159,14 @@ pub(crate) struct Program {
     /// The operations of those steps and of each `then`, inner ones first.
     pub(crate) dependent: Vec<(std::ops::Range<Pc>, VariableId)>,
     /// The `cache` steps.
-    pub(crate) caches: Vec<(Cache, StepOptions)>,
+    pub(crate) caches: Vec<Cache>,
     /// By `cache` step: the step whose entries it uses. That is itself, or the same step in an earlier configuration.
     pub(crate) cache_homes: Vec<u32>,
     /// By `cache` step: its service.
     pub(crate) cache_owners: Vec<u32>,
     /// Those of all handlers, with the endpoint whose handler runs them.
     pub(crate) transactions: Vec<(Target, Transaction)>,
-    /// By transaction.
-    pub(crate) transaction_options: Vec<StepOptions>,
+
     /// The operation at which tasks wait for the calls of stations.
     pub(crate) station_call: Pc,
     /// By queue: the service that hosts its brokers.

@@ -4,7 +4,7 @@
 //! hears of a pool goes on counting what that had open.
 
 use clock::{Duration, Instant};
-use model::{ConnectionRules, Model, PoolOptions};
+use model::{ConnectionRules, Model};
 use std::cmp::Reverse;
 use std::collections::{BinaryHeap, VecDeque};
 
@@ -22,7 +22,7 @@ pub(super) struct Connections {
 
 #[derive(Debug)]
 struct Client {
-    options: PoolOptions,
+    settings: model::Pool,
     server: usize,
     in_use: usize,
     /// Since when each of the others has been idle, the longest first.
@@ -56,8 +56,12 @@ pub(super) enum Taken {
 
 impl Connections {
     pub(super) fn new(model: &Model) -> Self {
-        let rules = (0..=model.services.len())
-            .map(|it| model.service_options(it).connections.unwrap_or_default());
+        let rules = (0..=model.services.len()).map(|it| {
+            model.services[it]
+                .server
+                .connection_rules
+                .unwrap_or_default()
+        });
         Self {
             clients: Vec::new(),
             servers: rules
@@ -70,11 +74,11 @@ impl Connections {
     }
 
     /// Adds the next pool.
-    pub(super) fn add(&mut self, options: PoolOptions) {
-        let server = options.to.unwrap_or(self.servers.len() - 1);
+    pub(super) fn add(&mut self, settings: model::Pool) {
+        let server = settings.to.unwrap_or(self.servers.len() - 1);
         self.servers[server].clients.push(self.clients.len());
         self.clients.push(Client {
-            options,
+            settings,
             server,
             in_use: 0,
             idle: VecDeque::new(),
@@ -85,10 +89,12 @@ impl Connections {
     /// A pool starts, and opens its first connections as far as there is room.
     pub(super) fn start(&mut self, now: Instant, pool: usize) {
         let Client {
-            options, server, ..
+            settings: model::Pool { min_size, .. },
+            server,
+            ..
         } = self.clients[pool];
-        if options.min_size > 0 {
-            let missing = (options.min_size as usize).saturating_sub(self.clients[pool].in_use);
+        if min_size > 0 {
+            let missing = (min_size as usize).saturating_sub(self.clients[pool].in_use);
             let count = self.room(now, server).min(missing);
             self.clients[pool].idle.resize(count, now);
         }
@@ -132,7 +138,7 @@ impl Connections {
 
     /// The service of a pool, if it names one.
     pub(super) fn server_of(&self, pool: usize) -> Option<u32> {
-        self.clients[pool].options.to.map(|service| service as u32)
+        self.clients[pool].settings.to.map(|service| service as u32)
     }
 
     pub(super) fn set_abandoned(&mut self, service: u32, requests: usize) {
@@ -184,7 +190,7 @@ impl Connections {
     /// Removes the idle connections that a pool has closed by now, or knows to be closed.
     fn expire(&mut self, now: Instant, pool: usize) {
         let Client {
-            options,
+            settings,
             server,
             in_use,
             idle,
@@ -194,8 +200,8 @@ impl Connections {
             rules, time_waits, ..
         } = &mut self.servers[*server];
         while let Some(&since) = idle.front() {
-            let is_spare = *in_use + idle.len() > options.min_size as usize;
-            let closed = end(since, options.idle_timeout.filter(|_| is_spare));
+            let is_spare = *in_use + idle.len() > settings.min_size as usize;
+            let closed = end(since, settings.idle_timeout.filter(|_| is_spare));
             if now < closed.min(end(end(since, rules.idle_timeout), rules.noticed_after)) {
                 return;
             }

@@ -60,7 +60,7 @@ impl Core {
             self.pools.index(task.instance, pool),
             self.program.holds[hold as usize],
         );
-        let count = if step.options.is_exclusive {
+        let count = if step.usage.is_exclusive {
             self.pools.list[index as usize].size
         } else {
             1
@@ -105,7 +105,7 @@ impl Core {
         }
         let task = &mut self.tasks[child];
         let (service, why) = match self.pools.connections.take(self.now, claim.index as usize) {
-            Taken::New if claim.step.options.connects => {
+            Taken::New if claim.step.connects => {
                 task.pc = claim.step.connect;
                 return;
             }
@@ -187,9 +187,9 @@ impl Core {
     /// Draws whether a task keeps its connection for good, and records it if so.
     #[inline(always)]
     fn leak(&mut self, id: TaskId, claim: &Claim, outcome: Outcome) -> bool {
-        let (task, options) = (&self.tasks[id], claim.step.options);
-        let leaks = options.leaks_on_failure && !outcome.is_success()
-            || options.leak > 0.0 && self.program.step_bits(task).unit() < options.leak;
+        let (task, usage) = (&self.tasks[id], claim.step.usage);
+        let leaks = usage.leaks_on_failure && !outcome.is_success()
+            || usage.leak > 0.0 && self.program.step_bits(task).unit() < usage.leak;
         if leaks {
             self.pools.list[claim.index as usize]
                 .leaks

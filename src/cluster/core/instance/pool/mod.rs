@@ -12,7 +12,7 @@ use branches::Kept;
 use clock::{Duration, Instant};
 use connections::Connections;
 use engine::{Keyed, stream_key};
-use model::{Action, has_action};
+use model::Step;
 use model::{Model, PoolOrder};
 use std::collections::BTreeSet;
 
@@ -86,41 +86,42 @@ impl Pools {
             Some(first)
         });
         let firsts: Vec<usize> = firsts.collect();
-        let opens = |step: &Action<'_>| {
+        let opens = |step: &Step| {
             matches!(
                 step,
-                Action::Hold {
+                Step::Hold {
                     connect: Some(_),
                     ..
                 }
             )
         };
         let services = model.services.iter().enumerate();
-        let connects = Vec::from_iter(services.map(|(number, service)| {
-            !service.pools.is_empty() && has_action(model, number, opens)
-        }));
+        let connects =
+            Vec::from_iter(services.map(|(number, service)| {
+                !service.pools.is_empty() && model.has_step(number, opens)
+            }));
         let mut numbers = DrawNumbers::default();
         for (instance, service) in instances.entries().map(|(id, i)| (id, i.service as usize)) {
             pools.first.push(pools.indices.len() as u32);
             let own = (firsts[service]..).zip(&model.services[service].pools);
             for (number, pool) in own {
-                let (index, options) = (pools.list.len(), model.pool_options(service, pool));
-                if options.is_shared && instances[instance].local > 0 {
+                let index = pools.list.len();
+                if pool.is_shared && instances[instance].local > 0 {
                     let of_previous_instance =
                         pools.indices.len() - model.services[service].pools.len();
                     pools.indices.push(pools.indices[of_previous_instance]);
                     continue;
                 }
                 pools.indices.push(index as u32);
-                pools.connections.add(options);
-                if options.is_shared || instances[instance].is_up() {
+                pools.connections.add(pool.clone());
+                if pool.is_shared || instances[instance].is_up() {
                     pools.connections.start(Instant::ZERO, index);
                 }
                 let key =
                     Keyed::child(key, numbers.next(Some(&instances[instance]), number as u64));
                 pools.list.push(Pool {
-                    instance: (!options.is_shared).then_some(instance),
-                    follows_connections: options.to.is_some() || connects[service],
+                    instance: (!pool.is_shared).then_some(instance),
+                    follows_connections: pool.to.is_some() || connects[service],
                     connects: connects[service],
                     key,
                     leaks: Vec::new(),

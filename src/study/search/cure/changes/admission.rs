@@ -8,7 +8,7 @@ use crate::search::cure::amount::Amount;
 use crate::search::cure::change::{Caveat, Edit, Lever};
 use clock::{Duration, Instant};
 use itertools::Itertools;
-use model::{Action, has_action};
+use model::Step;
 use model::{Dimension, ServiceId, Set, Source, Target};
 use serde_json::Value;
 
@@ -155,15 +155,16 @@ pub(super) fn refuse_minor(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
 }
 
 pub(super) fn degrade(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
-    let has_optional = has_action(site.model, id, |step| {
-        matches!(step, Action::Call { optional: true, .. })
-    });
+    let has_optional = site
+        .model
+        .has_step(id, |step| matches!(step, Step::Call { optional: true, .. }));
     let lever = site.switch(
         "let",
         "skip optional calls while requests queue for 50ms",
         [site.set("degrade", "{queue_wait: 50ms}")],
     );
-    (has_optional && site.model.services[id].degrade.is_none()).then(|| lever.but(Caveat::Hides))
+    (has_optional && site.model.services[id].admission.degrade.is_none())
+        .then(|| lever.but(Caveat::Hides))
 }
 
 /// Refuses all requests of a workload with a lower SLO, where they come in.
@@ -181,8 +182,8 @@ pub(super) fn block(site: &Site<'_>, id: usize) -> Option<Lever> {
             .but(Caveat::Drops("its work is not done"))
     };
     (is_minor(model, id)
-        && model
-            .service_options(workload.target.service)
+        && model.services[workload.target.service]
+            .admission
             .refuse
             .is_none())
     .then_some(lever)

@@ -52,7 +52,7 @@ pub(super) fn health_check(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
 /// Adds outlier ejection, or mends one that may not eject a single instance.
 pub(super) fn ejection(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
     let service = Some(&site.model.services[id]).filter(|_| is_balanced(site, id))?;
-    let Some(today) = &service.outlier_ejection else {
+    let Some(today) = &service.balancing.outlier_ejection else {
         let set = site.set("outlier_ejection", site.balancing().ejection);
         let is_local = kind(&site.value["balancer"]) == Some("priority");
         let also = if is_local {
@@ -78,7 +78,10 @@ pub(super) fn ejection(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
 
 /// An error that an instance only passes on is no reason to eject it.
 pub(super) fn ejection_ignores_errors(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
-    site.model.services[id].outlier_ejection.as_ref()?;
+    site.model.services[id]
+        .balancing
+        .outlier_ejection
+        .as_ref()?;
     let set = site.set(&format!("{}.failure_on", ejection_key(site)), NO_RESPONSE);
     let lever = site.switch("let the outlier ejection of", IGNORING_ERRORS, [set]);
     Some(lever.but(Caveat::Assumes(IGNORED_ERRORS)))
@@ -123,7 +126,7 @@ pub(super) fn least_requests(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
 }
 
 fn has_backups(site: &Site<'_>, id: ServiceId) -> bool {
-    site.model.service_options(id).primaries.is_some()
+    site.model.services[id].balancing.primaries.is_some()
 }
 
 pub(super) fn local_calls(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
@@ -132,7 +135,7 @@ pub(super) fn local_calls(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
         vec![with_kind(site, "priority", "{}")],
     );
     // Callers must still leave their zone when its instances fail.
-    if service.discovery == Discovery::Static && service.outlier_ejection.is_none() {
+    if service.discovery == Discovery::Static && service.balancing.outlier_ejection.is_none() {
         sets.push(site.set("discovery", site.balancing().health_check));
     }
     (site.model.zones_of(id).len() > 1 && is_balanced(site, id) && !has_backups(site, id)).then(
@@ -150,9 +153,10 @@ pub(super) fn local_calls(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
 pub(super) fn slow_start(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
     let service = &site.model.services[id];
     let cold = service
+        .lifecycle
         .warm_up
         .as_ref()
-        .filter(|_| service.slow_start.is_none())?;
+        .filter(|_| service.balancing.slow_start.is_none())?;
     let cold = Amount::time(cold.lasts.as_millis_f64());
     let ramp = |time: Amount| {
         let set = match &site.value["balancer"] {

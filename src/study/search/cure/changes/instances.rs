@@ -6,12 +6,11 @@ use crate::search::catalogue::yaml;
 use crate::search::cure::amount::Amount;
 use crate::search::cure::change::{Caveat, Edit, Fact, Lever};
 use model::{
-    Action, Disruption, EndpointKind, disruptions_of, endpoint_kind, has_action, is_stateful,
-    written_calls,
-};
-use model::{
     Dimension, Discovery, Fault, Place, Placement, ScaleMetric, Scheduling, ServiceId, Set,
     Threading,
+};
+use model::{
+    Disruption, EndpointKind, Step, disruptions_of, endpoint_kind, is_stateful, written_calls,
 };
 use serde_json::{Value, json};
 
@@ -22,7 +21,7 @@ const READINESS: [&str; 2] = ["discovery.health_check", "discovery.kubernetes.re
 pub(super) fn scale(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
     let service = &site.model.services[id];
     let workers = Amount::Count(service.workers.into());
-    let rungs = match service.scheduling {
+    let rungs = match service.server.scheduling {
         Scheduling::Fcfs if site.model.shares_cores(id) => return None,
         Scheduling::Fcfs => ladder(workers, MORE_HARDWARE, |new| {
             edit(
@@ -47,8 +46,10 @@ pub(super) fn scale(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
             })
         }
     };
-    let computes = has_action(site.model, id, |step| matches!(step, Action::Compute(_)))
-        || service.batching.is_some();
+    let computes = site
+        .model
+        .has_step(id, |step| matches!(step, Step::Compute(_)))
+        || service.server.batching.is_some();
     let mut lever = resource(site, site.lever(rungs));
     if site.is_single_threaded(id) {
         lever = lever.but(Caveat::Unknown(Fact::Threaded, vec![service.name.clone()]));
@@ -59,7 +60,9 @@ pub(super) fn scale(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
 /// Frees the workers of a service while its requests wait for others.
 pub(super) fn asynchronous(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
     let is_blocking = site.model.services[id].threading == Threading::Blocking;
-    let calls = has_action(site.model, id, |step| matches!(step, Action::Call { .. }));
+    let calls = site
+        .model
+        .has_step(id, |step| matches!(step, Step::Call { .. }));
     let set = site.set("threading", "async");
     let lever = site.switch("let", "wait for its calls without holding a worker", [set]);
     (is_blocking && calls).then(|| lever.but(Caveat::Guesses("it can be rewritten for that")))
@@ -234,7 +237,7 @@ pub(super) fn spread_zones(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
 /// Goes on serving until callers have heard that an instance stops. The grace period includes that time.
 pub(super) fn drain(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
     let service = &site.model.services[id];
-    let shutdown = service.shutdown;
+    let shutdown = service.lifecycle.shutdown;
     let longer = [5, 15, 30, 60, 120]
         .map(clock::Duration::from_secs)
         .into_iter()
@@ -326,9 +329,9 @@ pub(super) fn deep_probes(site: &Site<'_>, id: ServiceId) -> Vec<Lever> {
 
 /// Restarts that come before a leak has used everything up.
 pub(super) fn recycle(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
-    let leaks = |step: &Action<'_>| match step {
-        Action::Allocate { leaks, .. } => *leaks,
-        Action::Hold { options, .. } => options.leak > 0.0 || options.leaks_on_failure,
+    let leaks = |step: &Step| match step {
+        Step::Leak(_) => true,
+        Step::Hold { usage, .. } => usage.leak > 0.0 || usage.leaks_on_failure,
         _ => false,
     };
     let after = |count: u32| {
@@ -342,7 +345,7 @@ pub(super) fn recycle(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
     let lever = site
         .lever([5_000, 1_000, 200].map(after))
         .but(Caveat::Assumes("the leak may stay"));
-    (site.value["recycle"].is_null() && has_action(site.model, id, leaks)).then_some(lever)
+    (site.value["recycle"].is_null() && site.model.has_step(id, leaks)).then_some(lever)
 }
 
 /// More nodes, with more instances of the stateless services to use them.

@@ -5,7 +5,6 @@ use crate::search::cure::change::{Caveat, Lever};
 use crate::search::is_within;
 use clock::Duration;
 use model::{MessageQueue, QueueId, RebalanceProtocol, Set, Sharing};
-use model::{QueueSettings, queue_settings};
 use serde_json::Value;
 
 /// Kafka's `group.min.session.timeout.ms`.
@@ -25,22 +24,15 @@ const RESERVED_KEYS: [&str; 7] = [
     "producer.retries",
 ];
 
-fn queue<'a>(site: &Site<'a>, id: QueueId) -> (&'a MessageQueue, QueueSettings) {
-    (
-        &site.model.queues[id],
-        queue_settings(site.model, &site.model.queues[id]),
-    )
-}
-
 /// The lowest amount that a fix may give a key of a queue; `None` if it must not move the key by its role alone.
 pub(super) fn least(site: &Site<'_>, id: QueueId, key: &str) -> Option<f64> {
-    let (_, settings) = queue(site, id);
-    let consumers = settings.poll_loop;
+    let queue = &site.model.queues[id];
+    let consumers = queue.poll_loop;
     match key {
         "concurrency" => consumers.concurrency.map(|_| 0.0),
         // A message that a single replica has is lost with it.
         "replicas.min_in_sync" => Some(2.0),
-        _ if !settings.is_kafka => Some(0.0),
+        _ if !queue.is_kafka => Some(0.0),
         _ if RESERVED_KEYS
             .iter()
             .any(|reserved| is_within(key, reserved)) =>
@@ -77,7 +69,7 @@ fn session(queue: &MessageQueue) -> Option<Duration> {
 }
 
 pub(super) fn static_members(site: &Site<'_>, id: QueueId) -> Option<Lever> {
-    let (queue, _) = queue(site, id);
+    let queue = &site.model.queues[id];
     session(queue).filter(|_| !queue.static_members)?;
     let lever = site.switch(
         "give the consumers of",
@@ -91,8 +83,8 @@ pub(super) fn static_members(site: &Site<'_>, id: QueueId) -> Option<Lever> {
 
 /// The other assignor of the classic protocol.
 pub(super) fn other_assignor(site: &Site<'_>, id: QueueId) -> Option<Lever> {
-    let (queue, settings) = queue(site, id);
-    session(queue).filter(|_| settings.is_kafka && !settings.poll_loop.broker_assigns)?;
+    let queue = &site.model.queues[id];
+    session(queue).filter(|_| queue.is_kafka && !queue.poll_loop.broker_assigns)?;
     let other = match queue.rebalance_protocol {
         RebalanceProtocol::Eager => "cooperative",
         RebalanceProtocol::Cooperative => "eager",
@@ -105,9 +97,8 @@ pub(super) fn other_assignor(site: &Site<'_>, id: QueueId) -> Option<Lever> {
 }
 
 pub(super) fn replicate(site: &Site<'_>, id: QueueId) -> Option<Lever> {
-    let (queue, settings) = queue(site, id);
+    let queue = &site.model.queues[id];
     let count = site.model.services[queue.broker?].instances.min(REPLICAS);
     let set = set_within(site, "replicas", "count", "count", count);
-    (settings.replicas.count < count)
-        .then(|| site.switch("give", format!("{count} replicas"), [set]))
+    (queue.replicas.count < count).then(|| site.switch("give", format!("{count} replicas"), [set]))
 }

@@ -134,7 +134,7 @@ impl Owner {
             add_named(Part::Data, "store", name, vec![name_of(store.owner)]);
         }
         let everywhere = || Vec::from_iter((0..model.services.len()).map(name_of));
-        for name in model.variables().iter().map(|variable| &variable.name) {
+        for name in model.variables.iter().map(|variable| &variable.name) {
             add_named(Part::Data, "variable", name, everywhere());
         }
         if model.config.is_some() {

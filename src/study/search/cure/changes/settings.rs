@@ -371,7 +371,7 @@ fn allowed(site: &Site<'_>, mut lever: Lever) -> Option<Lever> {
         (Part::Service(id), "workers") if is_raise => {
             let service = &model.services[*id];
             // In the model, each worker brings a core. These must do without, and `Scale` buys them.
-            if service.scheduling == Scheduling::Fcfs && !model.shares_cores(*id) {
+            if service.server.scheduling == Scheduling::Fcfs && !model.shares_cores(*id) {
                 if service.threading == Threading::Async {
                     return None;
                 }

@@ -9,8 +9,8 @@ use crate::search::cure::change::{Caveat, Edit, Lever};
 use crate::search::is_within;
 use crate::trials::quantity::{number, written};
 use itertools::Itertools;
-use model::{Action, actions, is_stateful, written_calls};
 use model::{Dimension, Set, Target};
+use model::{Step, is_stateful, written_calls};
 use serde_json::{Value, json};
 
 /// From this length on, a constant wait keeps its callers in step, as that of a long poll does.
@@ -322,11 +322,11 @@ pub(super) fn own_pools(site: &Site<'_>, own: Target) -> Vec<Lever> {
     let levers = by_pool.into_iter().filter_map(|(name, uses)| {
         let (uses, new) = (Vec::from_iter(uses), format!("{name}-{}", service.endpoints[own.endpoint].name));
         let id = service.pools.iter().position(|pool| pool.name == name)?;
-        let is_exclusive = |step: &Action<'_>| matches!(step, Action::Hold { pool, options, .. } if *pool == id && options.is_exclusive);
+        let is_exclusive = |step: &Step| matches!(step, Step::Hold { pool, usage, .. } if *pool == id && usage.is_exclusive);
         let holders = (0..service.endpoints.len()).filter(|endpoint| {
-            Action::holds(&actions(site.model, Target { endpoint: *endpoint, ..own }), id)
+            Step::holds(site.model.steps(Target { endpoint: *endpoint, ..own }), id)
         });
-        if holders.count() < 2 || model::has_action(site.model, own.service, is_exclusive) {
+        if holders.count() < 2 || site.model.has_step(own.service, is_exclusive) {
             return None;
         }
         let pool = Set::new(format!("services.{}.pools.{new}", service.name), yaml(&uses[0].3));

@@ -1,45 +1,6 @@
-//! The settings of a queue that [`MessageQueue`] has no field for: replicas, batching producers and poll loops.
+//! The parts of a queue that Kafka has: replicas, batching producers and poll loops.
 
-use super::{MessageQueue, Model};
 use clock::Duration;
-
-/// What Kafka's record format adds to a small message: its lengths, offset, timestamp and attributes.
-const RECORD_OVERHEAD: u64 = 10;
-
-/// The replicas, producers and poll loops of a queue.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct QueueSettings {
-    /// Whether it has `preset: kafka`.
-    pub is_kafka: bool,
-    /// Whether its broker deletes a message at its acknowledgement, so that nothing can be replayed.
-    pub deletes_acknowledged: bool,
-    /// Whether a consumer has to ask for each delivery.
-    pub is_pulled: bool,
-    /// Without `polls`: how long a consumer may be silent before its broker drops it.
-    pub heartbeat_timeout: Duration,
-    /// The bytes of a message's key and value.
-    pub message_size: u64,
-    /// The copies of each partition.
-    pub replicas: Replicas,
-    /// Which replicas must have a message before it is acknowledged.
-    pub acks: Acks,
-    /// `None`: each `publish` step sends and retries its own message.
-    pub batching: Option<BatchingProducer>,
-    /// Only with `polls`.
-    pub poll_loop: PollLoop,
-}
-
-impl QueueSettings {
-    /// The number of messages that fit into so many bytes, at least 1.
-    pub fn messages_in(&self, bytes: u64) -> u64 {
-        (bytes / self.message_size.saturating_add(RECORD_OVERHEAD)).max(1)
-    }
-}
-
-/// The further settings of a queue.
-pub fn queue_settings(model: &Model, queue: &MessageQueue) -> QueueSettings {
-    model.queue_options(queue).settings
-}
 
 /// The copies of each partition.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]

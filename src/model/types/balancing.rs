@@ -1,10 +1,38 @@
-//! What callers know about each instance when they are an Envoy or a gRPC client.
+//! How the callers of a service choose among its instances.
 
+use super::Place;
 use clock::Duration;
+use policy::config::{BalancerConfig, ConnectionConfig, OutlierConfig, PriorityLevels};
+use policy::custom::balancer::CustomBalancerConfig;
 
-/// The settings of a `balancer` that [`Service`](super::Service) has no field for.
+/// How callers choose an instance.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub struct BalancerOptions {
+pub struct Balancing {
+    /// The algorithm.
+    pub balancer: BalancerConfig,
+    /// What takes the place of `balancer`.
+    pub custom: Option<CustomBalancerConfig>,
+    /// The connections for which they choose it; `None`: they choose one for each request.
+    pub connections: Option<ConnectionConfig>,
+    /// When callers replace these connections.
+    pub reconnect: Reconnect,
+    /// Whether callers close their connections to an instance at which a request has timed out.
+    pub closes_on_timeout: bool,
+    /// How callers prefer their own zone; `None`: as `balancer` does.
+    pub priority: Option<PriorityLevels>,
+    /// The instances that make up the first level of its `priority` balancer; `None`: those in the caller's zone.
+    pub primaries: Option<u32>,
+    /// How long they send fewer requests to an instance of which they have just learned; `None`: not at all.
+    pub slow_start: Option<Duration>,
+    /// The maximum number of requests that a caller has at one instance before it passes over that instance; `None`: no
+    /// limit.
+    pub max_per_instance: Option<u32>,
+    /// The number of instances that each tenant may use, among which `balancer` chooses; `None`: all.
+    pub shard_size: Option<u32>,
+    /// When callers stop using a failing instance for a while; `None`: never.
+    pub outlier_ejection: Option<OutlierConfig>,
+    /// The places whose instances callers leave out.
+    pub drained: Vec<Place>,
     /// The software that balances.
     pub preset: Option<BalancerPreset>,
     /// The weights of `least_requests`, repeated when there are more instances; empty without.
@@ -61,7 +89,7 @@ pub struct Keepalive {
     pub timeout: Duration,
 }
 
-impl BalancerOptions {
+impl Balancing {
     /// Whether callers are Envoys.
     pub fn is_envoy(&self) -> bool {
         matches!(self.preset, Some(BalancerPreset::Envoy { .. }))
@@ -74,4 +102,13 @@ impl BalancerOptions {
             _ => None,
         }
     }
+}
+
+/// When callers replace their connections to a service, besides at the end of their lifetime.
+#[derive(Clone, Copy, PartialEq, Debug, Default)]
+pub struct Reconnect {
+    /// The largest deviation from the lifetime, 0..=1; `None`: that of gRPC.
+    pub jitter: Option<f64>,
+    /// Whether they close those to an instance that has refused a write.
+    pub on_read_only: bool,
 }
