@@ -137,6 +137,9 @@ impl World {
     /// Lets the loops take further events, unless the run has to end.
     #[cold]
     fn renew_events(&mut self, observer: &mut dyn Observer) -> Result<(), EndReason> {
+        if self.core.pushes.lacks_config {
+            return Err(self.config_limit_reached());
+        }
         let events = self.core.engine.events();
         if events >= self.rations.limits.events {
             return Err(self.event_limit_reached());
@@ -324,6 +327,15 @@ impl World {
         EndReason::Limit(format!(
             "stopped after {} events, the limit",
             self.core.engine.events()
+        ))
+    }
+
+    #[cold]
+    fn config_limit_reached(&self) -> EndReason {
+        EndReason::Limit(format!(
+            "stopped at {}: too many config changes to different keys of one policy or endpoint are under way or were rolled \
+             back; combine some of them, or remove their `strategy` and `rollback`",
+            self.core.now
         ))
     }
 

@@ -79,7 +79,8 @@ impl ConfigServer {
     /// An instance asks for its configuration, and polls from then on, even while its start-up steps still fail.
     pub(crate) fn fetch(&mut self, core: &mut Core, id: SlotId) {
         if core.revisions.has_revisions(core.instances[id].service) {
-            core.learn_config(id, core.pushes.config_for(Some(id)), core.pushes.serial);
+            let config = core.config_for(Some(id));
+            core.learn_config(id, config, core.pushes.serial);
         }
         self.poll_after(core, id, |interval, _| interval);
     }
@@ -103,7 +104,7 @@ impl ConfigServer {
             if core.revisions.has_revisions(core.instances[id].service) {
                 let mut bits = Keyed::new(Keyed::child(key, self.draws[id.index()]));
                 let at = core.now + latency.sample(&mut bits);
-                let config = core.pushes.config_for(Some(id));
+                let config = core.config_for(Some(id));
                 let timer = crate::events::Timer::Config(Timer::Learn { config, serial });
                 core.set_timer(at, Address::Instance(id), timer);
             }
@@ -134,8 +135,8 @@ impl ConfigServer {
 impl Station for ConfigServer {
     /// Schedules the planned pushes and the first polls.
     fn start(&mut self, core: &mut Core) {
-        for number in 0..core.pushes.plan.pushes().len() {
-            let push = &core.pushes.plan.pushes()[number];
+        for number in 0..core.pushes.planned().len() {
+            let push = &core.pushes.planned()[number];
             // Faults make their own pushes.
             if push.fault.is_none() {
                 set_timer(core, push.at, Timer::Push(number as u32));

@@ -19,12 +19,12 @@ impl ConfigServer {
         }
         let is_first = !core.instances.ids().any(|id| pushes.reaches(number, id));
         let (mut stage, mut is_last) = (Vec::new(), true);
-        for service in pushes.plan.services(number) {
+        for service in pushes.services(number) {
             let all = core.instances_of(service as u32);
             let rest =
                 all.filter(|id| core.instances[*id].is_current && !pushes.reaches(number, *id));
             let rest = Vec::from_iter(rest);
-            let size = match pushes.plan.strategy(number) {
+            let size = match pushes.planned()[number].strategy {
                 Strategy::Rolling { batch, .. } => batch as usize,
                 Strategy::Canary { share, .. } if is_first => canaries(rest.len(), share),
                 _ => usize::MAX,
@@ -42,7 +42,7 @@ impl ConfigServer {
         let lacks_it = core.instances.entries().any(|(id, instance)| {
             instance.is_up() && pushes.reaches(number, id) && !pushes.has(number, id)
         });
-        let (time, timer) = match pushes.plan.strategy(number) {
+        let (time, timer) = match pushes.planned()[number].strategy {
             _ if lacks_it => (STAGE_CHECK, Timer::CheckStage(push)),
             Strategy::Rolling { pause, .. } | Strategy::Canary { watch: pause, .. } => {
                 (pause, Timer::EndStage(push))

@@ -292,7 +292,7 @@ impl Core {
             services: instance::services(model),
             faults: faults::faults(model, &instances, seed, replication),
             pushes: Pushes::new(model, instances.len()),
-            revisions: Revisions::new(model, &program, instances.len()),
+            revisions: Revisions::new(model, instances.len()),
             down: instances.iter().filter(|i| !i.is_up()).count() as u32,
             pools: Pools::new(model, &instances, seed, replication),
             nodes: Nodes::new(model, placed, &instances),

@@ -196,7 +196,7 @@ fn of_model(model: &Model) -> Path {
     } = model;
     let policies = policies
         .iter()
-        .chain(revisions.iter().flat_map(|it| &it.policies));
+        .chain(revisions.iter().flat_map(|it| it.policies.iter()));
     let mut layers = policies.flat_map(|it| &it.config.layers);
     if layers.any(|it| it.is_deadline() || it.fallback_call().is_some())
         || super::instance::context::are_read(model)

@@ -44,7 +44,7 @@ impl Deployments {
     fn is_canary(&self, core: &Core, number: u32) -> bool {
         let strategy = match self.changes[number as usize].target {
             ChangeTarget::Version { strategy, .. } => strategy,
-            ChangeTarget::Push(push) => core.pushes.plan.strategy(push as usize),
+            ChangeTarget::Push(push) => core.pushes.planned()[push as usize].strategy,
         };
         matches!(strategy, Strategy::Canary { .. })
     }

@@ -5,8 +5,8 @@ use super::verification::Verification;
 use crate::core::{SlotId, WatchTarget, sampler};
 use clock::{Duration, Instant};
 use engine::Sampler;
+use model::consumers_of;
 use model::{Detector, Model, RollbackMode, Strategy, Verify};
-use model::{PushPlan, consumers_of};
 use protocol::deploy::{Rollback, Signal};
 use std::collections::BTreeSet;
 
@@ -173,7 +173,9 @@ impl Change {
         };
         let services = match target {
             ChangeTarget::Version { service, .. } => BTreeSet::from([service as usize]),
-            ChangeTarget::Push(push) => PushPlan::of(model).services(push as usize),
+            ChangeTarget::Push(push) => (model.config.iter())
+                .flat_map(|centre| centre.services(push as usize))
+                .collect(),
         };
         let owners = rollback
             .restore

@@ -207,9 +207,11 @@ impl Deployments {
 
     /// Informs all callers of a service which instances serve it.
     pub(super) fn publish_rotation(&self, core: &mut Core, service: u32) {
-        let drained = [core.pushes.config_for(None), 0]
-            .into_iter()
-            .find_map(|config| self.drained.get(&(service, config)));
+        let part = model::Changeable::Setting(service as usize, model::ChangeableSetting::Drained);
+        let drained = self
+            .drained
+            .contains_key(&(service, 0))
+            .then(|| &self.drained[&(service, core.pushes.latest_source_of(part))]);
         for id in core.instances_of(service) {
             let is_drained = drained.is_some_and(|it| core.is_in(id, it));
             if std::mem::replace(&mut core.instances[id].is_drained, is_drained) != is_drained {

@@ -138,10 +138,11 @@ impl Deployments {
         change.round += 1;
         let before = change.previous;
         match change.target {
-            ChangeTarget::Push(push) if core.revert_push(push as usize) => {
+            ChangeTarget::Push(push) => {
+                core.revert_push(push as usize);
                 self.await_propagation(core, number, core.pushes.serial);
             }
-            ChangeTarget::Push(_) => self.rollback_step_done(core, number, false),
+
             ChangeTarget::Version {
                 service,
                 strategy: Strategy::BlueGreen,

@@ -41,7 +41,7 @@ struct Autoscaler {
     only_waiting: Vec<usize>,
     zero: Option<Zero>,
     /// By configuration, and for the newest one.
-    configs: Vec<Counts>,
+    configs: std::collections::BTreeMap<u32, Counts>,
     counts: Counts,
     /// The number of instances that it has last requested. A rollout may run more.
     replicas: u32,
@@ -113,9 +113,13 @@ impl Scaling {
 
     /// A configuration is the newest from now on.
     pub(crate) fn pushed(&mut self, core: &mut Core) {
-        let config = core.pushes.config_for(None) as usize;
         for it in &mut self.list {
-            if let Some(&new) = it.configs.get(config).filter(|new| **new != it.counts) {
+            let part = model::Changeable::Setting(
+                it.service as usize,
+                model::ChangeableSetting::Instances,
+            );
+            let new = it.configs[&core.pushes.latest_source_of(part)];
+            if new != it.counts {
                 let is_stated = new.instances != it.counts.instances;
                 let instances = if is_stated {
                     new.instances
@@ -147,11 +151,11 @@ impl Autoscaler {
             .revisions
             .iter()
             .filter(|it| (it.service, it.version) == (service as usize, 0));
-        let settings = [&model.services[service as usize]]
+        let settings = [(0, &model.services[service as usize])]
             .into_iter()
-            .chain(revisions.map(|it| &it.settings));
-        let configs = Vec::from_iter(settings.map(|it| {
-            Counts {
+            .chain(revisions.map(|it| (it.config, &it.settings)));
+        let configs = std::collections::BTreeMap::from_iter(settings.map(|(config, it)| {
+            let counts = Counts {
                 instances: it.initial_instances(),
                 // Only a service that may scale to zero from the start can do so later.
                 min: it
@@ -159,10 +163,11 @@ impl Autoscaler {
                     .as_ref()
                     .map_or(0, |it| it.min)
                     .max(autoscale.min.min(1)),
-            }
+            };
+            (config, counts)
         }));
         let least = configs
-            .iter()
+            .values()
             .map(|it| it.min)
             .fold(autoscale.min, u32::min);
         let bounds = least.max(1)..=autoscale.max;
@@ -224,8 +229,8 @@ impl Autoscaler {
                 })
                 .collect(),
             zero,
-            counts: configs[0],
-            replicas: configs[0].instances,
+            counts: configs[&0],
+            replicas: configs[&0].instances,
             configs,
         }
     }

@@ -1,18 +1,16 @@
 //! Changes of a running model: new values at paths, as pushes of configuration and deployments make
-//! them, and the revisions of services that result.
+//! them.
 //!
 //! A change is put into a copy of the model's tree, which is read again. So it is checked like the
 //! model, and a mistake in it is reported where it stands.
 
 use crate::language::defs::{Defs, parsed};
-use crate::language::endless_calls;
 use crate::language::reader::{Reader, Value};
 use crate::syntax::set::{expand_presets, put};
 use crate::syntax::suggest::did_you_mean;
 use crate::syntax::tree::{Key, Node, NodeKind, truncated};
 use crate::types::calls::call_sites;
-use crate::types::pushes::PushPlan;
-use crate::types::{Model, Policy, Revision, Service, ServiceId};
+use crate::types::{Model, Service, ServiceId};
 use serde_json::Value as Json;
 use std::collections::BTreeSet;
 
@@ -125,7 +123,7 @@ impl Changes {
     }
 
     /// Applies the changes to a tree.
-    fn apply(&self, tree: &mut Node, cx: &mut Reader<'_>) {
+    pub(super) fn apply(&self, tree: &mut Node, cx: &mut Reader<'_>) {
         for (key, value) in &self.0 {
             let removes = matches!(value.kind, NodeKind::Null)
                 && matches!(Vec::from_iter(key.text.split('.'))[..], ["services", _, _]);
@@ -141,6 +139,31 @@ impl Changes {
         }
     }
 
+    /// Those of the changes that set something at or below one of these paths, if there are any.
+    pub(super) fn within(&self, paths: &[String]) -> Option<Self> {
+        let is_within = |key: &Key| {
+            let mut rests = paths.iter().filter_map(|path| key.text.strip_prefix(path));
+            rests.any(|rest| rest.is_empty() || rest.starts_with('.'))
+        };
+        let own = Vec::from_iter(self.0.iter().filter(|(key, _)| is_within(key)).cloned());
+        (!own.is_empty()).then_some(Self(own))
+    }
+
+    /// Reports changes to the number of instances of a service that has no autoscaler.
+    pub(super) fn check_can_scale(&self, services: &[Service], cx: &mut Reader<'_>) {
+        for (key, _) in &self.0 {
+            let is_fixed =
+                |it: &Service| scaled_service(key) == Some(&it.name) && it.autoscale.is_none();
+            if services.iter().any(is_fixed) {
+                cx.problem(
+                    key.span,
+                    "the number of instances cannot change during the run without `autoscale`",
+                )
+                .help("to scale the service by hand, give it `autoscale: {max: 10, metrics: []}`");
+            }
+        }
+    }
+
     /// The service to which all keys belong.
     pub(crate) fn only_service(&self) -> Option<&str> {
         let mut services =
@@ -150,7 +173,7 @@ impl Changes {
     }
 
     /// Whether a key of this service changes.
-    fn concerns(&self, service: &str) -> bool {
+    pub(super) fn concerns(&self, service: &str) -> bool {
         self.0.iter().any(|(key, _)| {
             let mut segments = key.text.split('.');
             segments.next() == Some("services") && segments.next() == Some(service)
@@ -187,7 +210,7 @@ impl Changes {
     }
 
     /// The services whose keys change, or that call with a policy which does.
-    fn services(&self, model: &Model) -> BTreeSet<ServiceId> {
+    pub(super) fn services(&self, model: &Model) -> BTreeSet<ServiceId> {
         let policies = self.0.iter();
         let policies =
             policies.filter_map(|(key, _)| key.text.strip_prefix("policies.")?.split('.').next());
@@ -206,138 +229,9 @@ impl Changes {
             .collect()
     }
 
-    fn concerns_policies(&self) -> bool {
+    pub(super) fn concerns_policies(&self) -> bool {
         self.0
             .iter()
             .any(|(key, _)| key.text.starts_with("policies."))
     }
-}
-
-/// A new version of a service.
-pub(crate) struct Version {
-    pub(crate) service: ServiceId,
-    pub(crate) changes: Option<Changes>,
-    pub(crate) slow: f64,
-    pub(crate) errors: f64,
-    pub(crate) corrupt: f64,
-}
-
-/// The parts of a model that can change while it runs.
-pub(crate) type Changeable = (Vec<Policy>, Vec<Service>);
-
-/// The revisions that result from configurations, in the order of their pushes, and from versions, in
-/// the order of their deployments. The model must be valid.
-pub(crate) fn revisions(
-    tree: &Node,
-    model: &mut Model,
-    pushes: &[Changes],
-    versions: &[Version],
-    read_changed: fn(&Node, &mut Reader<'_>) -> Option<Changeable>,
-    cx: &mut Reader<'_>,
-) {
-    for (key, _) in pushes.iter().flat_map(|push| &push.0) {
-        let is_fixed =
-            |it: &Service| scaled_service(key) == Some(&it.name) && it.autoscale.is_none();
-        if model.services.iter().any(is_fixed) {
-            cx.problem(
-                key.span,
-                "the number of instances cannot change during the run without `autoscale`",
-            )
-            .help("to scale the service by hand, give it `autoscale: {max: 10, metrics: []}`");
-        }
-    }
-    cx.is_revision = true;
-    let mut plain = tree.clone();
-    // A changed model does not change again.
-    plain.remove_keys(|key| matches!(key, "config" | "deployments" | "faults" | "scenarios"));
-    // Checks each change, even if it affects no service.
-    let mut changed = plain.clone();
-    for changes in pushes
-        .iter()
-        .chain(versions.iter().filter_map(|v| v.changes.as_ref()))
-    {
-        changes.apply(&mut changed, cx);
-    }
-    if !cx.problems.is_empty() {
-        return;
-    }
-    let configs = PushPlan::of(model).all_configs();
-    let trees = Vec::from_iter(
-        configs
-            .iter()
-            .map(|changes| configured(&plain, pushes, changes, read_changed, cx)),
-    );
-    let mut made = Vec::new();
-    for service in 0..model.services.len() {
-        let name = model.services[service].name.clone();
-        let own: Vec<&Version> = versions.iter().filter(|v| v.service == service).collect();
-        let of_policies = pushes.iter().any(|push| push.concerns_policies());
-        if own.is_empty() && !of_policies && !pushes.iter().any(|push| push.concerns(&name)) {
-            continue;
-        }
-        for (config, tree) in trees.iter().enumerate() {
-            for version in 0..=own.len() {
-                if (config, version) == (0, 0) {
-                    continue;
-                }
-                let version_of = version.checked_sub(1).map(|v| own[v]);
-                let mut changed = tree.clone();
-                if let Some(changes) = version_of.and_then(|v| v.changes.as_ref()) {
-                    changes.apply(&mut changed, cx);
-                }
-                cx.steps = 0;
-                let read = read_changed(&changed, cx);
-                let Some((policies, services)) = read.filter(|_| cx.problems.is_empty()) else {
-                    return;
-                };
-                let whole = Model {
-                    services,
-                    policies,
-                    fallback_calls: cx.fallback_calls.clone(),
-                    ..model.clone()
-                };
-                endless_calls::check(&whole, &changed, cx);
-                let mut services = whole.services;
-
-                made.push(Revision {
-                    service,
-                    version: version as u32,
-                    config: config as u32,
-                    settings: services.swap_remove(service),
-                    policies: whole.policies,
-                    slow: version_of.map_or(1.0, |v| v.slow),
-                    errors: version_of.map_or(0.0, |v| v.errors),
-                    corrupt: version_of.map_or(0.0, |v| v.corrupt),
-                });
-            }
-        }
-    }
-    model.revisions = made;
-    let services = Vec::from_iter(pushes.iter().map(|push| push.services(model)));
-    if let Some(centre) = &mut model.config {
-        (centre.prepared.configs, centre.prepared.services) = (configs, services);
-    }
-}
-
-/// The tree with these changes. One that builds on a change which is missing is left out with it.
-fn configured(
-    plain: &Node,
-    pushes: &[Changes],
-    changes: &[u32],
-    read_changed: fn(&Node, &mut Reader<'_>) -> Option<Changeable>,
-    cx: &mut Reader<'_>,
-) -> Node {
-    let mut tree = plain.clone();
-    for (position, &change) in (1..).zip(changes) {
-        let before = (change > position).then(|| (tree.clone(), cx.problems.len()));
-        pushes[change as usize - 1].apply(&mut tree, cx);
-        if let Some((before, problems)) = before {
-            cx.steps = 0;
-            if read_changed(&tree, cx).is_none() || !cx.clean_since(problems) {
-                cx.problems.truncate(problems);
-                tree = before;
-            }
-        }
-    }
-    tree
 }

@@ -222,12 +222,12 @@ pub(crate) fn resolve(
                 .map(|shape| resolve_config_rollback(shape, names, cx)),
         });
     }
-    let configs = changes.len() as u32 + 1;
+
     let centre = (!pushes.is_empty()).then_some(ConfigCentre {
         propagation,
         pushes,
-        configs,
-        prepared: Default::default(),
+        concerned: Vec::new(),
+        histories: Default::default(),
     });
     (centre, changes)
 }

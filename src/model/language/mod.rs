@@ -38,6 +38,8 @@ mod workloads;
 
 // All sections together.
 mod assumptions;
+mod histories;
+mod revisions;
 mod root;
 pub(crate) mod schema;
 

@@ -1,6 +1,5 @@
 //! The whole model: its sections, and the order in which they are put together.
 
-use crate::language::changes::{self, Changeable};
 use crate::language::config::{self, ConfigShape};
 use crate::language::defs::Defs;
 use crate::language::deployments::{self, DeploymentShape};
@@ -18,6 +17,7 @@ use crate::language::orders::{self, OrdersShape};
 use crate::language::policies::{self, Layers};
 use crate::language::queues::{self, MessageQueueShape};
 use crate::language::reader::{List, NamedMap, Reader, Spanned, Value};
+use crate::language::revisions;
 use crate::language::run::{RunShape, resolve_run};
 use crate::language::scenarios::Scenarios;
 use crate::language::services::{self, ServiceShape};
@@ -173,7 +173,7 @@ pub(crate) fn read(tree: &Node, file_stem: &str, cx: &mut Reader<'_>) -> Option<
     };
     if cx.problems.is_empty() {
         endless_calls::check(&model, tree, cx);
-        changes::revisions(tree, &mut model, &pushes, &versions, read_changed, cx);
+        revisions::add(tree, &mut model, &pushes, &versions, cx);
         cx.is_revision = false;
         queues::prefetch_for_later_workers(&mut model, tree);
     }
@@ -217,7 +217,11 @@ fn entries<T, const MIN: usize>(section: Option<Spanned<NamedMap<T, MIN>>>) -> N
 }
 
 /// What a change of a running model can change, read from the changed tree of a valid model.
-fn read_changed(tree: &Node, cx: &mut Reader<'_>) -> Option<Changeable> {
+pub(super) fn read_changed(
+    tree: &Node,
+    cx: &mut Reader<'_>,
+) -> Option<(Vec<crate::Policy>, Vec<crate::Service>)> {
+    cx.steps = 0;
     let root = Root::read(tree, cx)?;
     let names = all_names(&root, tree, cx);
     let policies = policies::resolve(entries(root.policies), &names, cx);

@@ -1,52 +1,115 @@
-//! Which changes are in effect after some pushes, when others among them were reverted or have not reached an instance yet.
+//! Config changes, and which of them are in effect when others were reverted or have not reached an instance yet.
 //!
-//! The changes are numbered from 1. Configuration n is what the n-th one gives if no rollback has happened. The configurations
-//! that rollbacks and stages can give follow after the last of these.
+//! The changes are numbered from 1, and what an instance has is a list of these numbers. Any list may come about, so the model
+//! is not read for each. It is read for each value that a [`Changeable`] part can get, and a run puts the parts together.
 
-use super::{Model, Push, ServiceId, Strategy};
-use std::collections::BTreeSet;
+use super::{Caller, Distribution, PolicyId, Rollback, ServiceId, Strategy};
+use clock::{Duration, Instant};
+use std::collections::{BTreeMap, BTreeSet};
 
-/// Each configuration is read and compiled before the run. Beyond so many, fewer pushes can be left out at once.
-const MAX_CONFIGS: usize = 256;
+/// The configuration changes of a model.
+#[derive(Clone, PartialEq, Debug)]
+pub struct ConfigCentre {
+    /// How running instances learn of a change.
+    pub propagation: Propagation,
+    /// In the order of their times.
+    pub pushes: Vec<Push>,
+    /// By change, from the first: the services whose settings, or the policies of whose calls, it changes.
+    pub(crate) concerned: Vec<BTreeSet<ServiceId>>,
+    /// Of each part that is ever changed.
+    pub(crate) histories: BTreeMap<Changeable, History>,
+}
 
-/// What the pushes of a model have that [`Push`] has no field for.
+/// How running instances learn of a change of configuration. One that starts has the latest.
+#[derive(Clone, PartialEq, Debug)]
+pub enum Propagation {
+    /// Each instance is notified.
+    Watch {
+        /// The time from the push until an instance has it, drawn for each.
+        latency: Distribution,
+    },
+    /// Each instance polls, starting at a random time.
+    Poll {
+        /// The time between two polls; above 0.
+        interval: Duration,
+    },
+}
+
+/// A change of configuration.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Push {
+    /// When it is pushed.
+    pub at: Instant,
+    /// The number of its change. With that of an earlier one, or 0, it reverts everything since.
+    pub config: u32,
+    /// A label for results: `services.payment.workers = 2`, `back to 1`.
+    pub label: String,
+    /// The index of the fault that pushes it, and reverts it when the fault ends.
+    pub fault: Option<usize>,
+    /// In which stages it reaches the instances.
+    pub strategy: Strategy,
+    /// How a bad change is detected and rolled back; `None`: it is not.
+    pub rollback: Option<Rollback>,
+}
+
+/// A part of a model that config changes alter independently of all others.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Changeable {
+    /// A policy.
+    Policy(PolicyId),
+    /// A setting of a service.
+    Setting(ServiceId, ChangeableSetting),
+    /// The steps of an endpoint or of a startup, with the policies of their calls.
+    Handler(Caller),
+}
+
+/// A setting of a service that can change while it runs.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum ChangeableSetting {
+    /// `workers`.
+    Workers,
+    /// `queue.capacity`.
+    QueueCapacity,
+    /// `abandoned`.
+    Abandoned,
+    /// The layers of `admission`.
+    Admission,
+    /// `refuse`.
+    Refuse,
+    /// `degrade`.
+    Degrade,
+    /// `drained`.
+    Drained,
+    /// `instances` and `autoscale.min`.
+    Instances,
+}
+
+/// How changes take a part from one value to the next. A value is named by the first configuration that has it.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub(crate) struct PushOptions {
-    /// By configuration: its changes, in order.
-    pub(crate) configs: Vec<Vec<u32>>,
-    /// By change, from the first: the services that it concerns.
-    pub(crate) services: Vec<BTreeSet<ServiceId>>,
+pub(crate) struct History {
+    /// The changes that set something in the part.
+    pub(crate) changes: BTreeSet<u32>,
+    /// By value and change: the value after it.
+    pub(crate) next: BTreeMap<(u32, u32), u32>,
 }
 
-/// The pushes of a model, in their order.
-#[derive(Clone, Debug, Default)]
-pub struct PushPlan {
-    pushes: Vec<Push>,
-    options: PushOptions,
+impl History {
+    fn value_after(&self, changes: &[u32]) -> Option<u32> {
+        let mut own = changes
+            .iter()
+            .filter(|change| self.changes.contains(change));
+        own.try_fold(0, |value, change| self.next.get(&(value, *change)).copied())
+    }
 }
 
-impl PushPlan {
-    /// That of a model.
-    pub fn of(model: &Model) -> Self {
-        let pushes = model.config.iter().flat_map(|centre| &centre.pushes);
-        Self {
-            pushes: pushes.cloned().collect(),
-            options: model
-                .config
-                .as_ref()
-                .map(|it| it.prepared.clone())
-                .unwrap_or_default(),
-        }
-    }
-
-    /// All pushes.
-    pub fn pushes(&self) -> &[Push] {
-        &self.pushes
-    }
-
-    /// In which stages a push reaches the instances.
-    pub fn strategy(&self, push: usize) -> Strategy {
-        self.pushes[push].strategy
+impl ConfigCentre {
+    /// The number of pushes that set values, and do not go back.
+    pub fn change_count(&self) -> u32 {
+        self.pushes
+            .iter()
+            .map(|push| push.config)
+            .max()
+            .unwrap_or(0)
     }
 
     /// The changes after the first `made` pushes, without those that are left out. A fault has ended before the next push.
@@ -64,59 +127,28 @@ impl PushPlan {
         changes
     }
 
-    /// The configuration with these changes; `None` if it was not prepared.
-    pub fn config(&self, changes: &[u32]) -> Option<u32> {
-        let found = self.options.configs.iter().position(|it| it == changes);
-        found.map(|config| config as u32)
-    }
-
-    /// The number by which results name a configuration: that of its last change.
-    pub fn last_change(&self, config: u32) -> u32 {
-        let changes = self.options.configs.get(config as usize);
-        changes.map_or(config, |changes| changes.last().copied().unwrap_or(0))
-    }
-
     /// The services whose settings, or the policies of whose calls, a push changes.
     pub fn services(&self, push: usize) -> BTreeSet<ServiceId> {
         let before = BTreeSet::from_iter(self.changes(push + 1, |it| it == push));
         let after = BTreeSet::from_iter(self.changes(push + 1, |_| false));
         let changed = before.symmetric_difference(&after);
-        let services = changed.filter_map(|change| self.options.services.get(*change as usize - 1));
-        services.flatten().copied().collect()
+        let services = changed.flat_map(|change| &self.concerned[*change as usize - 1]);
+        services.copied().collect()
     }
 
-    /// The changes of each configuration that a run may need.
-    pub(crate) fn all_configs(&self) -> Vec<Vec<u32>> {
-        let mut all = vec![Vec::new()];
-        for (number, push) in self.pushes.iter().enumerate() {
-            if push.config as usize == all.len() {
-                all.push(self.changes(number + 1, |_| false));
-            }
-        }
-        let may_miss = |push: &usize| {
-            self.pushes[*push].rollback.is_some() || self.strategy(*push) != Strategy::AllAtOnce
-        };
-        let optional = Vec::from_iter((0..self.pushes.len()).filter(may_miss));
-        let mut known = BTreeSet::from_iter(all.clone());
-        // Each round leaves out one more push.
-        let mut left_out = vec![Vec::<usize>::new()];
-        for round in 0..optional.len() {
-            let longer = left_out.iter().flat_map(|set| {
-                let later = optional.iter().filter(|push| Some(*push) > set.last());
-                later.map(|push| [&set[..], &[*push]].concat())
-            });
-            left_out = longer.take(MAX_CONFIGS.max(optional.len()) + 1).collect();
-            let mut new = Vec::new();
-            for set in &left_out {
-                let each = (set[round] + 1..=self.pushes.len())
-                    .map(|made| self.changes(made, |it| set.contains(&it)));
-                new.extend(each.filter(|changes| known.insert(changes.clone())));
-            }
-            if round > 0 && (all.len() + new.len()).max(left_out.len()) > MAX_CONFIGS {
-                break;
-            }
-            all.append(&mut new);
-        }
-        all
+    /// Whether every part was read with the value that these changes give it. Only a part with very many values lacks some.
+    pub fn is_prepared(&self, changes: &[u32]) -> bool {
+        (self.histories.values()).all(|history| history.value_after(changes).is_some())
+    }
+
+    /// The configuration whose [revisions](super::Revision) have a part as these changes leave it, if they are prepared.
+    pub fn config_of(&self, part: Changeable, changes: &[u32]) -> Option<u32> {
+        (self.histories.get(&part)).map_or(Some(0), |history| history.value_after(changes))
+    }
+
+    /// Whether a configuration is the first that has its value of a part.
+    pub fn introduces(&self, config: u32, part: Changeable) -> bool {
+        let history = self.histories.get(&part);
+        config == 0 || history.is_some_and(|it| it.next.values().any(|value| *value == config))
     }
 }

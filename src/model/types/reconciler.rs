@@ -113,10 +113,10 @@ pub fn equal_versions(model: &Model, service: ServiceId, version: u32) -> Vec<u3
         let (settings, policies, factors) = match found {
             Some(own) => (
                 &own.settings,
-                &own.policies,
+                &*own.policies,
                 [own.slow, own.errors, own.corrupt],
             ),
-            None => (&model.services[service], &model.policies, [1.0, 0.0, 0.0]),
+            None => (&model.services[service], &*model.policies, [1.0, 0.0, 0.0]),
         };
         let is_never_ready = is_never_ready(model, service, version);
         (factors, is_never_ready, settings, policies)

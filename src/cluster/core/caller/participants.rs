@@ -5,7 +5,7 @@ use super::NewCall;
 use super::call_graph::{Caller, Existing};
 use super::decision::Decision;
 use super::state::{CallMode, PINNED, Site};
-use crate::core::id::{RevisionId, SiteId};
+use crate::core::id::SiteId;
 use crate::core::{CallId, Core, NONE, SlotId};
 use engine::Stamp;
 use model::participant_calls;
@@ -44,9 +44,9 @@ impl Core {
         service: usize,
         policy: Option<PolicyId>,
     ) -> BTreeSet<Option<PolicyId>> {
-        let all = (0..).map(RevisionId::new).zip(&model.revisions);
+        let all = self.program.policy_numbers.iter().zip(&model.revisions);
         let own = all.filter(|(_, revision)| revision.service == service);
-        let revised = own.map(|(id, _)| Some(self.program.policy_in(id, policy?)));
+        let revised = own.map(|(numbers, _)| Some(numbers[policy?]));
         revised.chain([policy]).collect()
     }
 
@@ -78,7 +78,7 @@ impl Core {
         policy: Option<PolicyId>,
     ) -> SiteId {
         let caller = &self.instances[from];
-        let policy = policy.map(|policy| self.program.policy_in(caller.revision, policy));
+        let policy = policy.map(|policy| self.revisions.policy_in(caller.revision, policy));
         self.call_graph.participant_sites[&(caller.service as usize, target, policy)]
     }
 

@@ -99,7 +99,7 @@ impl Core {
             .channels
             .iter();
         let own = Vec::from_iter(own.map(|&first| first + instance.local));
-        for (before, after) in self.program.changed_policies(from, to) {
+        for (before, after) in self.revisions.changed_policies(from, to) {
             for &old in &own {
                 let is = |id: ChannelId, policy| self.channels[id].policy == Some(policy as u32);
                 let peers = self.channels[old].peers;

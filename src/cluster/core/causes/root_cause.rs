@@ -2,7 +2,7 @@
 
 use crate::cause::{Detail, RootCause};
 use crate::core::faults::delays_agreement;
-use crate::core::instance::revision::Aspect;
+use crate::core::instance::assembly::Aspect;
 use crate::core::{CallId, Core, NONE, Pc, ReplicaId, SlotId, TaskId};
 use engine::{Bits, Keyed};
 use model::FaultKind;
@@ -134,8 +134,10 @@ impl Core {
         if version != 0 && !self.revisions.is_harmless(service, version) {
             return RootCause::Version(version);
         }
-        let config = self.revisions.last_change(service, config, aspect);
-        let config = config.map(|config| self.pushes.plan.last_change(config));
+        let config = self
+            .revisions
+            .last_change(service, self.pushes.changes(config), aspect);
+
         config.map_or(RootCause::Nothing, RootCause::Config)
     }
 

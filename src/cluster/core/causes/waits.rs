@@ -3,7 +3,7 @@
 use super::CauseTracker;
 use crate::cause::{ChainId, Detail, Link, RootCause};
 use crate::core::handler::task::TaskState;
-use crate::core::instance::revision::Aspect;
+use crate::core::instance::assembly::Aspect;
 use crate::core::{CallId, Core, Op, SlotId, TaskId};
 use clock::Instant;
 use engine::Stamp;

@@ -29,7 +29,7 @@ pub(crate) struct Contexts {
 
 /// Whether a policy or the admission control of a service has a `custom` layer.
 pub(in crate::core) fn are_read(model: &Model) -> bool {
-    let revised = model.revisions.iter().flat_map(|it| &it.policies);
+    let revised = model.revisions.iter().flat_map(|it| it.policies.iter());
     let mut layers = (model.policies.iter().chain(revised)).flat_map(|it| &it.config.layers);
     layers.any(|it| matches!(it, LayerConfig::Custom(it) if it.role == Role::Other))
         || (0..model.services.len()).any(|it| model.services[it].admission.custom.is_some())

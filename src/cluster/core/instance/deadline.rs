@@ -27,7 +27,7 @@ pub(crate) struct Deadlines {
 
 impl Deadlines {
     pub(in crate::core) fn new(model: &Model) -> Self {
-        let revised = model.revisions.iter().flat_map(|it| &it.policies);
+        let revised = model.revisions.iter().flat_map(|it| it.policies.iter());
         let mut layers = (model.policies.iter().chain(revised)).flat_map(|it| &it.config.layers);
         Self {
             are_used: layers.any(|it| it.is_deadline()) || super::context::are_read(model),

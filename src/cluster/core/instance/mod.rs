@@ -7,6 +7,7 @@
 pub(super) mod admission;
 mod answer;
 mod arrival;
+pub(crate) mod assembly;
 pub(super) mod batching;
 mod cancel;
 mod capacity;

@@ -1,13 +1,16 @@
 //! What the configuration centre holds: the pushes so far, which of them are reverted, and which instances each has reached.
 
 use crate::core::{Core, Notice, SlotId};
-use model::Model;
-use model::PushPlan;
+use model::{Changeable, ConfigCentre, Model, Push};
 
 /// The state of the configuration centre. Each change of it has a serial number.
 #[derive(Debug, Default)]
 pub(crate) struct Pushes {
-    pub(crate) plan: PushPlan,
+    centre: Option<ConfigCentre>,
+    /// The lists of changes that instances were given. A configuration is named by its position here; the first is empty.
+    configs: Vec<Vec<u32>>,
+    /// Whether one of them was not prepared, which ends the run.
+    pub(crate) lacks_config: bool,
     /// Those that were made.
     made: Vec<MadePush>,
     pub(crate) serial: u32,
@@ -29,24 +32,57 @@ struct MadePush {
 impl Pushes {
     pub(in crate::core) fn new(model: &Model, instances: usize) -> Self {
         Self {
-            plan: PushPlan::of(model),
+            centre: model.config.clone(),
+            configs: vec![Vec::new()],
             known: vec![0; instances],
             ..Self::default()
         }
     }
 
-    /// The configuration that the centre has for an instance. Without one, it is that of the services as a whole.
-    pub(crate) fn config_for(&self, instance: Option<SlotId>) -> u32 {
-        let planned = || {
-            self.plan.pushes()[..self.made.len()]
-                .last()
-                .map_or(0, |push| push.config)
-        };
-        let changes = self.plan.changes(self.made.len(), |number| {
+    /// All pushes, in their order.
+    pub(crate) fn planned(&self) -> &[Push] {
+        self.centre.as_ref().map_or(&[], |centre| &centre.pushes)
+    }
+
+    /// The services that a push concerns.
+    pub(crate) fn services(&self, push: usize) -> impl Iterator<Item = usize> + use<> {
+        self.centre
+            .as_ref()
+            .map(|centre| centre.services(push))
+            .into_iter()
+            .flatten()
+    }
+
+    /// The changes of a configuration.
+    pub(crate) fn changes(&self, config: u32) -> &[u32] {
+        &self.configs[config as usize]
+    }
+
+    /// The configuration of the model whose revisions have a part as these changes leave it.
+    pub(crate) fn source_of(&self, part: Changeable, changes: &[u32]) -> u32 {
+        // If it was not prepared, the run ends with this event.
+        (self.centre.as_ref())
+            .and_then(|centre| centre.config_of(part, changes))
+            .unwrap_or(0)
+    }
+
+    /// The same for the changes that all instances are to have.
+    pub(crate) fn latest_source_of(&self, part: Changeable) -> u32 {
+        self.source_of(part, &self.changes_for(None))
+    }
+
+    /// The changes that the centre has for an instance. Without one, they are those of the services as a whole.
+    fn changes_for(&self, instance: Option<SlotId>) -> Vec<u32> {
+        self.changes_unless(|number| {
             let push = &self.made[number];
             push.is_reverted || !instance.map_or(push.is_complete, |id| self.reaches(number, id))
-        });
-        self.plan.config(&changes).unwrap_or_else(planned)
+        })
+    }
+
+    fn changes_unless(&self, is_left_out: impl Fn(usize) -> bool) -> Vec<u32> {
+        (self.centre.as_ref()).map_or_else(Vec::new, |centre| {
+            centre.changes(self.made.len(), is_left_out)
+        })
     }
 
     pub(crate) fn reaches(&self, push: usize, instance: SlotId) -> bool {
@@ -70,7 +106,7 @@ impl Pushes {
 
     fn changes_without(&self, push: Option<usize>) -> Vec<u32> {
         let is_left_out = |number| Some(number) == push || self.made[number].is_reverted;
-        self.plan.changes(self.made.len(), is_left_out)
+        self.changes_unless(is_left_out)
     }
 
     /// Whether a push is to reach further instances.
@@ -85,6 +121,22 @@ impl Pushes {
 }
 
 impl Core {
+    /// The configuration that the centre has for an instance, or for the services as a whole.
+    pub(crate) fn config_for(&mut self, instance: Option<SlotId>) -> u32 {
+        let pushes = &mut self.pushes;
+        let changes = pushes.changes_for(instance);
+        if let Some(known) = pushes.configs.iter().rposition(|it| *it == changes) {
+            return known as u32;
+        }
+        if (pushes.centre.as_ref()).is_some_and(|centre| !centre.is_prepared(&changes)) {
+            pushes.lacks_config = true;
+            // The event loop asks why it may take no further event.
+            self.limits.events = 0;
+        }
+        pushes.configs.push(changes);
+        pushes.configs.len() as u32 - 1
+    }
+
     /// A push is made, which has reached no instance yet.
     pub(crate) fn begin_push(&mut self, push: usize) {
         let instances = self.instances.len();
@@ -107,35 +159,33 @@ impl Core {
         {
             push.reached[id.index()].get_or_insert(self.pushes.serial + 1);
         }
-        self.publish_config(self.pushes.plan.pushes()[number].config);
+        self.publish_config(self.pushes.planned()[number].config);
     }
 
-    /// Removes the values of a push. Returns `false` if the configuration without them was not prepared.
-    pub(crate) fn revert_push(&mut self, push: usize) -> bool {
-        let pushes = &mut self.pushes;
-        let Some(config) = pushes.plan.config(&pushes.changes_without(Some(push))) else {
-            return false;
-        };
-        pushes.made[push].is_reverted = true;
-        self.publish_config(self.pushes.plan.last_change(config));
-        true
+    /// Removes the values of a push.
+    pub(crate) fn revert_push(&mut self, push: usize) {
+        self.pushes.made[push].is_reverted = true;
+        let last_change = self.pushes.changes_without(None).pop();
+        self.publish_config(last_change.unwrap_or(0));
     }
 
     /// A fault pushes a bad configuration, or reverts it.
     pub(in crate::core) fn push_by_fault(&mut self, config: u32, is_active: bool) {
-        let mut pushes = self.pushes.plan.pushes().iter();
+        let mut pushes = self.pushes.planned().iter();
         match pushes.position(|push| push.config == config) {
             Some(push) if is_active => {
                 self.begin_push(push);
                 self.publish_push(push, None);
             }
-            Some(push) => _ = self.revert_push(push),
+            Some(push) => self.revert_push(push),
             None => {}
         }
     }
 
     fn publish_config(&mut self, reported: u32) {
         self.pushes.serial += 1;
+        // Autoscalers and drained places follow this one, so it must be prepared too.
+        self.config_for(None);
         self.reporter.config_pushed(reported);
         self.notify(Notice::ConfigPushed);
     }

@@ -4,25 +4,26 @@
 //! the state of all that does not change.
 
 use super::admission::Guard;
+use super::assembly::{Aspect, Parts, Revision};
 use crate::core::id::RevisionId;
-use crate::core::{Core, Pc, Program, SlotId, Table, TaskId};
+use crate::core::{Core, Pc, SlotId, Table, TaskId};
 use crate::facts::DeploymentFact;
 use clock::Instant;
 use engine::{Bits, Keyed};
-use model::{Model, Service, Step};
+use model::{Model, PolicyId};
 use protocol::ordered_map::OrderedMap;
 use std::collections::BTreeMap;
 
 /// Draws whether a write is corrupt.
 const CORRUPT: u64 = 0x7772_6f6e_6700_0000;
 
-/// All revisions, and the one that each instance should run.
+/// The revisions that instances have had, and the one that each should run.
 #[derive(Debug, Default)]
 pub(crate) struct Revisions {
+    parts: Parts,
     list: Table<RevisionId, Revision>,
-    by_version: BTreeMap<(u32, u32, u32), RevisionId>,
-    /// The services of the model.
-    base: Vec<Service>,
+    /// By service, version and config changes.
+    known: BTreeMap<(u32, u32, Vec<u32>), RevisionId>,
     /// By instance: the version and the configuration that it has.
     assigned: Vec<(u32, u32)>,
     /// By service and version: the deployment that brings it first.
@@ -31,65 +32,11 @@ pub(crate) struct Revisions {
     serves_since: Vec<Instant>,
 }
 
-#[derive(Debug)]
-struct Revision {
-    /// By endpoint: its first operation in the model's own program, and in this one.
-    entries: Vec<(Pc, Pc)>,
-    service: Service,
-    slow: f64,
-    errors: f64,
-    corrupt: f64,
-    is_never_ready: bool,
-    /// Whether the policies and the service are those of the model.
-    is_same: bool,
-    since: Since,
-}
-
-/// The first configuration with which a service works as in a revision; by endpoint, with which that calls and fails alike.
-#[derive(Debug)]
-struct Since {
-    works: u32,
-    calls: Vec<u32>,
-    fails: Vec<u32>,
-}
-
-/// What a configuration may be blamed for. An endpoint is named by its entry in the model's own program.
-#[derive(Clone, Copy)]
-pub(crate) enum Aspect {
-    Work,
-    Calls(Pc),
-    Failures(Pc),
-}
-
 impl Revisions {
-    pub(crate) fn new(model: &Model, program: &Program, instances: usize) -> Self {
+    pub(crate) fn new(model: &Model, instances: usize) -> Self {
         if model.revisions.is_empty() {
             return Self::default();
         }
-        let list = model.revisions.iter().enumerate();
-        let list = list.map(|(number, revision)| Revision {
-            entries: {
-                let own = program.entries[revision.service].iter();
-                let startup = program.startups[revision.service]
-                    .zip(program.revised_startups.get(&number).copied());
-                own.copied()
-                    .zip(program.revisions[number].iter().copied())
-                    .chain(startup)
-                    .collect()
-            },
-            service: revision.settings.clone(),
-            slow: revision.slow,
-            errors: revision.errors,
-            corrupt: revision.corrupt,
-            is_never_ready: model::is_never_ready(model, revision.service, revision.version),
-            is_same: (revision.policies == model.policies
-                || policies_at(model, revision.service)
-                    .all(|at| revision.policies.get(at) == model.policies.get(at)))
-                && serves_alike(&revision.settings, &model.services[revision.service]),
-            since: Since::of(model, number),
-        });
-        let by = (0..).map(RevisionId::new).zip(&model.revisions);
-        let by = by.map(|(n, e)| ((e.service as u32, e.version, e.config), n));
         let mut introduced_by = OrderedMap::new();
         let deployments = (0..).zip(&model.deployments);
         for (number, deployment) in deployments.filter(|(_, d)| !d.restart) {
@@ -98,9 +45,9 @@ impl Revisions {
         }
 
         Self {
-            list: list.collect(),
-            by_version: by.collect(),
-            base: model.services.clone(),
+            parts: Parts::of(model),
+            list: Table::default(),
+            known: BTreeMap::new(),
             assigned: vec![(0, 0); instances],
             introduced_by,
             serves_since: vec![Instant::ZERO; instances],
@@ -121,8 +68,7 @@ impl Revisions {
 
     /// Whether a service ever changes its revision.
     pub(crate) fn has_revisions(&self, service: u32) -> bool {
-        let first = self.by_version.range((service, 0, 0)..).next();
-        first.is_some_and(|((of, ..), _)| *of == service)
+        self.parts.is_revised(service)
     }
 
     /// The version and the configuration that an instance has.
@@ -133,36 +79,36 @@ impl Revisions {
             .unwrap_or((0, 0))
     }
 
-    fn find(&self, service: u32, version: u32, config: u32) -> Option<&Revision> {
-        let id = self.by_version.get(&(service, version, config))?;
-        Some(&self.list[*id])
-    }
-
     /// Whether a version makes nothing worse: it is like the model's own, or faster.
     pub(crate) fn is_harmless(&self, service: u32, version: u32) -> bool {
-        self.find(service, version, 0).is_none_or(|one| {
-            one.is_same
-                && !one.is_never_ready
-                && one.slow <= 1.0
-                && one.errors == 0.0
-                && one.corrupt == 0.0
-        })
+        self.parts.is_harmless(service, version)
     }
 
-    /// The configuration that has last changed an aspect of a service, if one has.
-    pub(crate) fn last_change(&self, service: u32, config: u32, aspect: Aspect) -> Option<u32> {
-        let own = self.find(service, 0, config)?;
-        let of = |all: &[u32], entry| {
-            all.get(own.entries.iter().position(|it| it.0 == entry)?)
-                .copied()
-        };
-        let since = match aspect {
-            Aspect::Work => own.since.works,
-            Aspect::Calls(entry) => of(&own.since.calls, entry).unwrap_or(own.since.works),
-            Aspect::Failures(entry) => of(&own.since.fails, entry).unwrap_or(config),
-        };
-        let is_changed = !own.is_same || own.slow != 1.0 || own.errors != 0.0;
-        (is_changed && since != 0).then_some(since)
+    /// The one of these config changes that has last changed an aspect of a service, if one has. An instance must have had them.
+    pub(crate) fn last_change(&self, service: u32, changes: &[u32], aspect: Aspect) -> Option<u32> {
+        let id = self.known.get(&(service, 0, changes.to_vec()))?;
+        self.list[*id].last_change(aspect)
+    }
+
+    /// The number that a policy of the model has in a revision.
+    pub(crate) fn policy_in(&self, revision: RevisionId, policy: PolicyId) -> PolicyId {
+        self.list
+            .get(revision.index())
+            .map_or(policy, |it| it.policies[policy])
+    }
+
+    /// The numbers of the policies that differ between two revisions, in the first and in the second.
+    pub(crate) fn changed_policies(
+        &self,
+        from: RevisionId,
+        to: RevisionId,
+    ) -> Vec<(PolicyId, PolicyId)> {
+        let all = 0..self.list.iter().next().map_or(0, |it| it.policies.len());
+        let pairs = all.map(|policy| (self.policy_in(from, policy), self.policy_in(to, policy)));
+        let mut pairs = Vec::from_iter(pairs.filter(|(from, to)| from != to));
+        pairs.sort_unstable();
+        pairs.dedup();
+        pairs
     }
 
     /// The version that an instance has.
@@ -205,90 +151,6 @@ impl Revisions {
     }
 }
 
-impl Since {
-    /// For the revision with this number. Every world makes these, so each pair of revisions is compared once.
-    fn of(model: &Model, number: usize) -> Self {
-        let own = &model.revisions[number];
-        let endpoints = &own.settings.endpoints;
-        let each = vec![own.config; endpoints.len()];
-        let mut since = Self {
-            works: own.config,
-            calls: each.clone(),
-            fails: each,
-        };
-        let written = model::Revision {
-            config: 0,
-            settings: model.services[own.service].clone(),
-            policies: model.policies.clone(),
-            slow: 1.0,
-            errors: 0.0,
-            ..*own
-        };
-        let earlier = model.revisions.iter().filter(|it| {
-            (it.service, it.version) == (own.service, own.version) && it.config < own.config
-        });
-        // Drained places only change where requests go.
-        let bare = |it: &Service| {
-            let mut bare = it.clone();
-            bare.endpoints.clear();
-            bare.balancing.drained.clear();
-            bare
-        };
-        let (rest, is_work) = (bare(&own.settings), |it: &&Step| {
-            !matches!(it, Step::Fail(..))
-        });
-        for other in earlier.chain([&written]) {
-            let is_alike = other.slow == own.slow
-                && other.policies == own.policies
-                && serves_alike(&rest, &bare(&other.settings));
-            let mut are_all_alike = is_alike;
-            for (at, (a, b)) in endpoints.iter().zip(&other.settings.endpoints).enumerate() {
-                if is_alike
-                    && a.steps
-                        .iter()
-                        .filter(is_work)
-                        .eq(b.steps.iter().filter(is_work))
-                {
-                    since.calls[at] = since.calls[at].min(other.config);
-                } else {
-                    are_all_alike = false;
-                }
-                if other.errors == own.errors && a == b {
-                    since.fails[at] = since.fails[at].min(other.config);
-                }
-            }
-            if are_all_alike {
-                since.works = since.works.min(other.config);
-            }
-        }
-        since
-    }
-}
-
-/// The policies of the calls from and to a service; all, if it has start-up steps.
-fn policies_at(model: &Model, number: usize) -> impl Iterator<Item = usize> {
-    let service = &model.services[number];
-    let calls = model
-        .calls()
-        .filter(move |(caller, target, _)| *caller == service.name || target.service == number);
-    let at_startup = service
-        .lifecycle
-        .startup_steps
-        .iter()
-        .flat_map(|_| 0..model.policies.len());
-    calls.filter_map(|(.., policy)| policy).chain(at_startup)
-}
-
-/// Whether an instance works the same under both settings, however many instances there are.
-fn serves_alike(one: &Service, other: &Service) -> bool {
-    let (instances, autoscale) = (other.instances, other.autoscale.clone());
-    Service {
-        instances,
-        autoscale,
-        ..one.clone()
-    } == *other
-}
-
 impl Core {
     /// Whether the write of a task at its step `pc` is corrupt, as those of some versions are.
     #[cold]
@@ -324,18 +186,47 @@ impl Core {
         }
     }
 
+    /// A version of a service with these config changes. It is put together when an instance first needs it.
+    fn revision_with(&mut self, service: u32, version: u32, changes: &[u32]) -> RevisionId {
+        if !self.revisions.has_revisions(service) || version == 0 && changes.is_empty() {
+            return RevisionId::NONE;
+        }
+        let key = (service, version, changes.to_vec());
+        if let Some(known) = self.revisions.known.get(&key) {
+            return *known;
+        }
+        let source_of = |part| self.pushes.source_of(part, changes);
+        let mut revision =
+            (self.revisions.parts).assemble(service, version, source_of, &self.program);
+        if version == 0 {
+            let earlier = Vec::from_iter(
+                (1..changes.len()).map(|count| self.revision_with(service, 0, &changes[..count])),
+            );
+            let Revisions { parts, list, .. } = &self.revisions;
+            let written = parts.assemble(service, 0, |_| 0, &self.program);
+            let earlier = earlier.into_iter().map(|id| &list[id]);
+            revision.trace_changes(&written, earlier, changes, parts.policies_at(service));
+        }
+        let id = self.revisions.list.next_id();
+        self.revisions.list.push(revision);
+        self.revisions.known.insert(key, id);
+        id
+    }
+
     /// Switches an instance to the revision for its version and configuration.
     fn switch_revision(&mut self, id: SlotId) {
         let service = self.instances[id].service;
         let (version, config) = self.revisions.assigned[id.index()];
-        let revision = self.revisions.by_version.get(&(service, version, config));
-        let revision = revision.copied().unwrap_or(RevisionId::NONE);
+        let changes = self.pushes.changes(config).to_vec();
+        // Failures are traced to a config change by what it does to the model's own version.
+        self.revision_with(service, 0, &changes);
+        let revision = self.revision_with(service, version, &changes);
         if self.instances[id].revision == revision {
             return;
         }
         let settings = match revision {
-            RevisionId::NONE => &self.revisions.base[service as usize],
-            revision => &self.revisions.list[revision].service,
+            RevisionId::NONE => self.revisions.parts.written(service),
+            revision => &self.revisions.list[revision].settings,
         };
         let instance = &mut self.instances[id];
         let old = std::mem::replace(&mut instance.revision, revision);
@@ -367,7 +258,7 @@ impl Core {
         self.hand_over_policies(id, old, revision);
         self.update_conditions(&[id]);
         self.assign_free_workers(id);
-        let config = self.pushes.plan.last_change(config);
+        let config = changes.last().copied().unwrap_or(0);
         self.reporter
             .revision_changed(service as usize, version, config);
     }

@@ -178,7 +178,7 @@ impl Ledger {
                         || model.has_step(s, |step| matches!(step, Step::Crash(_)))
                 })
                 || model.faults.iter().any(|fault| fault.kind.takes_down()),
-            detaches: (model.revisions.iter().flat_map(|it| &it.policies))
+            detaches: (model.revisions.iter().flat_map(|it| it.policies.iter()))
                 .chain(&model.policies)
                 .flat_map(|policy| &policy.config.layers)
                 .any(|layer| layer.detaches()),

@@ -3,10 +3,11 @@
 mod rollback;
 mod strategy;
 
-use crate::language::changes::{Changes, Version};
+use crate::language::changes::Changes;
 use crate::language::names::Names;
 use crate::language::quantity::{PositiveNumber, Ratio};
 use crate::language::reader::Reader;
+use crate::language::revisions::Version;
 use crate::language::shape::record;
 use crate::syntax::problem::Span;
 use crate::types::{Deployment, Service, ServiceId, Strategy};

@@ -43,7 +43,7 @@ fn pushes_build_on_earlier_ones() {
     let centre = model.config.as_ref().expect("a centre");
     let interval = ms(10_000);
     assert_eq!(centre.propagation, Propagation::Poll { interval });
-    assert_eq!(centre.configs, 3);
+    assert_eq!(centre.change_count(), 2);
     let pushed: Vec<_> = centre
         .pushes
         .iter()
@@ -82,7 +82,7 @@ fn a_changed_policy_affects_every_service() {
     ));
     assert_eq!(model.revisions.len(), 2);
     for revision in &model.revisions {
-        assert_ne!(revision.policies, model.policies);
+        assert_ne!(*revision.policies, *model.policies);
         assert_eq!(revision.settings, model.services[revision.service]);
     }
 }

@@ -295,8 +295,7 @@ fn actions(
         .iter()
         .map(|it| format!("services.{}.refuse", model.services[it.target.service].name));
     let block = json!({"at": at, "set": Value::from_iter(entries.map(|it| (it, json!({}))))});
-    let lifted =
-        json!({"at": until, "back_to": model.config.as_ref().map_or(0, |it| it.configs - 1)});
+    let lifted = json!({"at": until, "back_to": model.config.as_ref().map_or(0, model::ConfigCentre::change_count)});
     all.push((
         format!("block all traffic from {at} to {until}"),
         vec![appended("config.pushes", vec![block, lifted])],

@@ -6,7 +6,7 @@ use model::{
     Cache, Condition, HoldUsage, Model, Policy, PolicyId, Reads, Revision, Service, ServiceId,
     Target, VariableId,
 };
-use model::{Step, with_wider_holds};
+use model::{Caller, Changeable, Step, with_wider_holds};
 use std::collections::BTreeMap;
 use std::ops::Range;
 
@@ -18,6 +18,12 @@ struct KnownSteps {
     /// By configuration.
     caches: Vec<Range<usize>>,
     transactions: Vec<usize>,
+}
+
+/// Whether a revision is the first of its version that has its form of a handler. Each form is compiled once.
+fn introduces(model: &Model, revision: &Revision, handler: Caller) -> bool {
+    let part = Changeable::Handler(handler);
+    (model.config.as_ref()).is_none_or(|centre| centre.introduces(revision.config, part))
 }
 
 impl Program {
@@ -41,20 +47,39 @@ impl Program {
             .collect();
         let mut known = Known::new();
         for (caller, service) in model.services.iter().enumerate() {
-            let entries = program.endpoints((caller, 0), service, &mut known);
+            let endpoints = (0..service.endpoints.len()).map(|endpoint| Target {
+                service: caller,
+                endpoint,
+            });
+            let entries = endpoints
+                .map(|target| program.endpoint(target, 0, service, &mut known))
+                .collect();
             program.entries.push(entries);
         }
         program.complete_sites(0, model, &model.policies, &[]);
-        for revision in &model.revisions {
+        // By the first operation of a revised handler: that of the model's own.
+        let mut originals = BTreeMap::new();
+        for (number, revision) in model.revisions.iter().enumerate() {
             let (first, numbers) = (
                 program.sites.len(),
                 program.number_policies(model, revision),
             );
-            let of = (revision.service, revision.version);
-            let entries = program.endpoints(of, &revision.settings, &mut known);
+            for endpoint in 0..revision.settings.endpoints.len() {
+                let target = Target {
+                    service: revision.service,
+                    endpoint,
+                };
+                if introduces(model, revision, Caller::Endpoint(target)) {
+                    let entry =
+                        program.endpoint(target, revision.version, &revision.settings, &mut known);
+                    program
+                        .revised_entries
+                        .insert((number, Caller::Endpoint(target)), entry);
+                    originals.insert(entry, program.entries[target.service][endpoint]);
+                }
+            }
             program.complete_sites(first, model, &revision.policies, &numbers);
             program.policy_numbers.push(numbers);
-            program.revisions.push(entries);
         }
         let first = program.sites.len();
         program.served_by = None;
@@ -63,36 +88,21 @@ impl Program {
             program.startups.push(entry);
         }
         program.complete_sites(first, model, &model.policies, &[]);
-        for (number, revision) in model
-            .revisions
-            .iter()
-            .enumerate()
-            .filter(|(_, it)| it.policies != model.policies)
-        {
-            let (first, numbers) = (program.sites.len(), program.policy_numbers[number].clone());
-            let entry = program.startup(revision.service, &revision.settings);
-            program.complete_sites(first, model, &revision.policies, &numbers);
-            program
-                .revised_startups
-                .extend(entry.map(|entry| (number, entry)));
+        for (number, revision) in model.revisions.iter().enumerate() {
+            let (first, caller) = (program.sites.len(), Caller::Startup(revision.service));
+            if *revision.policies != *model.policies
+                && introduces(model, revision, caller)
+                && let Some(entry) = program.startup(revision.service, &revision.settings)
+            {
+                let numbers = program.policy_numbers[number].clone();
+                program.complete_sites(first, model, &revision.policies, &numbers);
+                program.revised_entries.insert((number, caller), entry);
+                originals.extend(program.startups[revision.service].map(|own| (entry, own)));
+            }
         }
-        let entries = program.entries.iter().chain(&program.revisions);
-        let endpoints = entries.flat_map(|own| own.iter().copied().zip((0..).map(Some)));
-        let startups = (program.startups.iter().flatten()).chain(program.revised_startups.values());
-        program.handlers = Vec::from_iter(endpoints.chain(startups.map(|pc| (*pc, None))));
-        program.handlers.sort_unstable();
+
         program.station_call = program.here();
         program.ops.extend([Op::ReturnToStation; 2]);
-        let mut originals = BTreeMap::new();
-        for (number, revision) in model.revisions.iter().enumerate() {
-            let (own, revised) = (
-                &program.entries[revision.service],
-                &program.revisions[number],
-            );
-            originals.extend(revised.iter().copied().zip(own.iter().copied()));
-            let startup = program.revised_startups.get(&number).copied();
-            originals.extend(startup.zip(program.startups[revision.service]));
-        }
         program.number_steps(&originals);
         program
     }
@@ -102,6 +112,7 @@ impl Program {
         let steps = &settings.lifecycle.startup_steps.as_ref()?.steps;
         // Only a transaction would ask for the endpoint, and there is none.
         let endpoint = 0;
+        self.handlers.push((self.here(), None));
         Some(self.body(Target { service, endpoint }, steps))
     }
 
@@ -121,49 +132,48 @@ impl Program {
         }
     }
 
-    /// The first operations of the endpoints of a version of a service.
-    fn endpoints(
+    /// Compiles an endpoint in a version of its service; returns its first operation.
+    fn endpoint(
         &mut self,
-        (service, version): (ServiceId, u32),
+        Target { service, endpoint }: Target,
+        version: u32,
         settings: &Service,
         known: &mut Known,
-    ) -> Vec<Pc> {
-        let entries = (0..settings.endpoints.len()).map(|endpoint| {
-            let steps = with_wider_holds(&settings.endpoints[endpoint].steps, &settings.pools);
-            let entry = self.here();
-            self.served_by = self.served_by(service, &steps);
-            if let Some(served_by) = self.served_by {
-                self.ops.push(Op::EnterGroup { served_by });
+    ) -> Pc {
+        let steps = with_wider_holds(&settings.endpoints[endpoint].steps, &settings.pools);
+        let entry = self.here();
+        self.handlers.push((entry, Some(endpoint as u32)));
+        self.served_by = self.served_by(service, &steps);
+        if let Some(served_by) = self.served_by {
+            self.ops.push(Op::EnterGroup { served_by });
+        }
+        if !settings.admission.pacing.is_empty() {
+            self.ops.push(Op::Pace);
+        }
+        let original = known
+            .get(&(service, 0, endpoint))
+            .map(|it| it.caches[0].clone());
+        let versions = known.range((service, 0, 0)..(service + 1, 0, 0));
+        let versions = versions.filter(|((.., own), _)| *own == endpoint);
+        self.known_transactions = versions
+            .flat_map(|(_, it)| it.transactions.clone())
+            .collect();
+        let known = known.entry((service, version, endpoint)).or_default();
+        let (caches, transactions) = (self.caches.len(), self.transactions.len());
+        self.body(Target { service, endpoint }, &steps);
+        let caches = caches..self.caches.len();
+        self.share_caches(caches.clone(), &known.caches);
+        // A shared cache also keeps its entries in a new version.
+        for (step, first) in caches.clone().zip(original.unwrap_or_default()) {
+            if self.caches[step].is_shared && self.caches[first].is_shared {
+                self.cache_homes[step] = first as u32;
             }
-            if !settings.admission.pacing.is_empty() {
-                self.ops.push(Op::Pace);
-            }
-            let original = known
-                .get(&(service, 0, endpoint))
-                .map(|it| it.caches[0].clone());
-            let versions = known.range((service, 0, 0)..(service + 1, 0, 0));
-            let versions = versions.filter(|((.., own), _)| *own == endpoint);
-            self.known_transactions = versions
-                .flat_map(|(_, it)| it.transactions.clone())
-                .collect();
-            let known = known.entry((service, version, endpoint)).or_default();
-            let (caches, transactions) = (self.caches.len(), self.transactions.len());
-            self.body(Target { service, endpoint }, &steps);
-            let caches = caches..self.caches.len();
-            self.share_caches(caches.clone(), &known.caches);
-            // A shared cache also keeps its entries in a new version.
-            for (step, first) in caches.clone().zip(original.unwrap_or_default()) {
-                if self.caches[step].is_shared && self.caches[first].is_shared {
-                    self.cache_homes[step] = first as u32;
-                }
-            }
-            known.caches.push(caches);
-            known
-                .transactions
-                .extend(transactions..self.transactions.len());
-            entry
-        });
-        entries.collect()
+        }
+        known.caches.push(caches);
+        known
+            .transactions
+            .extend(transactions..self.transactions.len());
+        entry
     }
 
     /// The `cache` steps of an endpoint keep the entries that they have in other configurations. They are told apart by
@@ -188,7 +198,7 @@ impl Program {
 
     /// A policy that a revision does not change keeps its number, and so its state.
     fn number_policies(&mut self, model: &Model, revision: &Revision) -> Vec<PolicyId> {
-        let pairs = model.policies.iter().zip(&revision.policies).enumerate();
+        let pairs = model.policies.iter().zip(&*revision.policies).enumerate();
         pairs
             .map(|(number, (own, here))| {
                 if own.config == here.config {

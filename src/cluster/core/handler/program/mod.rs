@@ -6,7 +6,6 @@
 mod compile;
 pub(in crate::core) mod draws;
 
-use crate::core::id::RevisionId;
 use clock::Duration;
 use engine::Sampler;
 use model::{
@@ -175,14 +174,12 @@ pub(crate) struct Program {
     pub(crate) entries: Vec<Vec<Pc>>,
     /// By service: what an instance does before it is ready.
     pub(crate) startups: Vec<Option<Pc>>,
-    /// The same by revision, where that has other policies.
-    pub(crate) revised_startups: std::collections::BTreeMap<usize, Pc>,
-    /// By revision, by endpoint.
-    pub(crate) revisions: Vec<Vec<Pc>>,
+    /// By revision of the model: the first operation of each handler that it changes.
+    pub(crate) revised_entries: std::collections::BTreeMap<(usize, model::Caller), Pc>,
     /// Policies that differ in a revision; they are numbered after those of the model.
     pub(crate) revision_policies: Vec<PolicyConfig>,
-    /// By revision: the number of each policy there.
-    policy_numbers: Vec<Vec<PolicyId>>,
+    /// By revision of the model: the number of each policy there.
+    pub(crate) policy_numbers: Vec<Vec<PolicyId>>,
     /// While an endpoint is compiled: its `transaction` steps in earlier revisions that it has not used again.
     known_transactions: Vec<usize>,
     /// The first operation of each handler, in order, with its endpoint.
@@ -216,26 +213,6 @@ impl Program {
             Op::EnterGroup { served_by } => served_by != ServedBy::AnyReplica,
             _ => false,
         }
-    }
-
-    /// The number that a policy of the model has in a revision.
-    pub(crate) fn policy_in(&self, revision: RevisionId, policy: PolicyId) -> PolicyId {
-        let numbers = self.policy_numbers.get(revision.index());
-        numbers.map_or(policy, |numbers| numbers[policy])
-    }
-
-    /// The numbers of the policies that differ between two revisions, in the first and in the second.
-    pub(crate) fn changed_policies(
-        &self,
-        from: RevisionId,
-        to: RevisionId,
-    ) -> Vec<(PolicyId, PolicyId)> {
-        let all = 0..self.policy_numbers.first().map_or(0, Vec::len);
-        let pairs = all.map(|policy| (self.policy_in(from, policy), self.policy_in(to, policy)));
-        let mut pairs = Vec::from_iter(pairs.filter(|(from, to)| from != to));
-        pairs.sort_unstable();
-        pairs.dedup();
-        pairs
     }
 
     /// For each policy that a revision changes: the numbers of all its forms.
