@@ -27,11 +27,11 @@ pub struct Counters {
     /// By workload.
     pub latencies: Vec<Latencies>,
     /// By workload: how long the requests took that began in the measured time, and failed.
-    pub(crate) failure_times: Vec<Histogram>,
+    pub failure_times: Vec<Histogram>,
     /// By service.
     pub services: Vec<ServiceCounters>,
     /// By service that [is reconciled](model::is_reconciled).
-    pub(crate) census: BTreeMap<usize, Census>,
+    pub census: BTreeMap<usize, Census>,
     /// By edge.
     pub bulkheads: Vec<SlotCounters>,
     /// By pool of connections.
@@ -168,7 +168,7 @@ pub struct ServiceCounters {
     /// Instances that are up.
     pub up: Gauge,
     /// Instances that are not, and hold slots of their pools or bulkheads.
-    pub(crate) other_holders: Gauge,
+    pub other_holders: Gauge,
     /// Instances that an autoscaler requests; 0 without one.
     pub instances: Gauge,
     /// Nanoseconds of work for requests that were given up or dropped at their instance, in the measured time.
@@ -188,7 +188,7 @@ pub struct ServiceCounters {
     /// As [last read](crate::Observer::wants_readings); empty if nothing but chance sets the instances apart.
     pub by_instance: Vec<InstanceLoad>,
     /// By instance, as last read; empty without a CPU quota.
-    pub(crate) quotas: Vec<QuotaMeter>,
+    pub quotas: Vec<QuotaMeter>,
     /// On nodes with `cores`, as last read: the nanoseconds of a core that it has used.
     pub core_time: u128,
     /// The same that it could have used, but did not get.

@@ -26,11 +26,13 @@ use crate::subchannels::Subchannels;
 use crate::transactions::{TransactionStep, Transactions};
 use crate::warm_up::WarmUps;
 use crate::worker_growth::GrowingWorkers;
-use clock::Instant;
+use crate::{OverdueTransactions, ProfilePlan, ProfileSums, Subject, UnfinishedTransaction};
+use clock::{Duration, Instant};
 use engine::Stamp;
 use model::{Model, Place};
 use policy::Outcome::Unavailable;
 use protocol::replication::{Node, Replica};
+use std::collections::BTreeMap;
 
 /// The maximum number of errors in records that are reported.
 const MAX_AUDIT_ERRORS: usize = 20;
@@ -405,7 +407,7 @@ impl World {
     }
 
     /// Unfinished work for callers that have given up, which the counters do not have yet: its service and its time so far.
-    pub fn work_being_wasted(&self, now: Instant) -> Vec<(usize, clock::Duration)> {
+    pub fn work_being_wasted(&self, now: Instant) -> Vec<(usize, Duration)> {
         self.core.work_being_wasted(now)
     }
 
@@ -499,8 +501,44 @@ impl World {
     }
 
     /// Replaces the protocol of all replicas, for tests of what checks them.
-    #[doc(hidden)]
+
     pub fn replace_replicas(&mut self, make: impl Fn(Node) -> Box<dyn Replica>) {
         self.groups.replace(make);
+    }
+
+    /// Samples what requests and messages wait for during the next run. That makes no other difference to it.
+    pub fn profile(&mut self, plan: ProfilePlan) {
+        self.core.profile(plan);
+    }
+
+    /// Ends the profile of a run that was `measured` between two times. Each subject has up to eight `limits` of latency.
+    pub fn sum_profile(
+        &mut self,
+        limits: &BTreeMap<Subject, Vec<Duration>>,
+        measured: (Instant, Instant),
+        window: Duration,
+    ) -> ProfileSums {
+        self.core.sum_profile(limits, measured, window)
+    }
+
+    /// The messages that no handler has finished, once for each group: their queue, their workload, and when their `publish`
+    /// step began.
+    pub fn unhandled_messages(&self) -> Vec<(usize, usize, Instant)> {
+        self.queues.unhandled()
+    }
+
+    /// How many stored messages a queue has lost because a replica without them became the leader.
+    pub fn truncated_messages(&self, queue: usize) -> u64 {
+        self.queues.truncated(queue)
+    }
+
+    /// By step: the transactions that were left in doubt or half done in a run that has ended at this time.
+    pub fn overdue_transactions(&self, end: Instant) -> Vec<OverdueTransactions> {
+        self.transactions.overdue(self.counters.from, end)
+    }
+
+    /// The transactions that are not over.
+    pub fn unfinished_transactions(&self) -> impl Iterator<Item = UnfinishedTransaction> {
+        self.transactions.unfinished()
     }
 }

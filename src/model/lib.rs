@@ -1,4 +1,5 @@
-//! The model language: YAML text to a checked [`Model`].
+//! The model language: YAML text to a checked [`Model`]. This crate is a part of the program; other programs use it through
+//! `stormglass-api`.
 //!
 //! The result is either a model in which every index and every number is valid, or a [`Report`] of all
 //! mistakes with their lines. Nothing is ignored: an unknown key, or one that is not supported yet, is a
@@ -18,8 +19,7 @@ mod series;
 mod syntax;
 mod types;
 
-pub use language::doubts::{DOUBT, GUESSED_RATE, doubts};
-pub use language::doubts::{INCOMPLETE, OPEN_QUESTION, incomplete};
+pub use language::doubts::{DOUBT, GUESSED_RATE, INCOMPLETE, OPEN_QUESTION, doubts, incomplete};
 pub use language::experiment::scenario::{SCENARIO, model_of_cell, split_scenario};
 pub use language::experiment::{
     Axis, Comparison, Constraint, Experiment, Replications, Sampling, StatedDesign, Until,
@@ -29,27 +29,23 @@ pub use language::file::{load, load_with, read, read_with};
 pub use language::load_level::{LoadLevel, unscaled};
 pub use language::policies::effective::{effective_layers, layers_in};
 pub use language::policies::element::CANCELS;
-pub use language::schema::definitions;
-pub use language::schema::schema;
+pub use language::schema::{definitions, schema};
 pub use language::services::balancer::BALANCER_SETTINGS;
 pub use language::settings::{Key, STEP, effective_value, forms, keys_within, word};
 pub use language::shape::LIMIT;
-pub use language::template::Template;
-pub use language::template::{has_section, valid_scenarios};
+pub use language::template::{Template, has_section, valid_scenarios};
 pub use language::variants::{Scenario, read_scenarios, scenarios};
 pub use lint::{
-    Conflict, conflicts, is_about_preset, is_advisory, offered, pool_conflicts,
+    Conflict, conflicts, is_about_preset, is_advisory, lint, lint_effects, offered, pool_conflicts,
     warning_in_scenarios,
 };
-pub use lint::{lint, lint_effects};
 pub use series::{CsvColumns, UsedColumn, csv_rows, only_columns};
 pub use syntax::assumption::{Alternatives, Assumption};
 pub use syntax::edit::{Document, WrittenValue, edited};
 pub use syntax::files::{Files, is_within};
 pub use syntax::quantity::{Dimension, parse_duration, parse_quantity, parse_rate};
 pub use syntax::report::{Diagnostic, DiagnosticKind, Location, Report};
-pub use syntax::set::ModelPath;
-pub use syntax::set::{Set, SetError};
+pub use syntax::set::{ModelPath, Set, SetError};
 pub use syntax::sources::Sources;
 pub use syntax::text::decode;
 pub use syntax::yaml::syntax_cause;

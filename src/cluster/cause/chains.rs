@@ -130,7 +130,7 @@ impl Chains {
     }
 
     /// The same with their details. A link is repeated here if those that hold a resource wait for it, too.
-    pub(crate) fn detailed_links(
+    pub fn detailed_links(
         &self,
         chain: ChainId,
     ) -> impl Iterator<Item = (Link, Option<Detail>)> + '_ {

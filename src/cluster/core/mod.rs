@@ -112,7 +112,7 @@ pub(crate) use workload::keys::Keys;
 pub use caller::state::Edge;
 pub use data::orders::{OrderState, PlacedOrder};
 pub use id::{CallId, TaskId};
-pub use network::outside::Outside;
+
 pub use paths::{Path, PathCounts};
 pub use workload::key_counts::KeyCounts;
 

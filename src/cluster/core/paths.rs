@@ -172,9 +172,8 @@ fn of_model(model: &Model) -> Path {
         name: _,
         run: _,
         slo: _,
+        // Services that share the cores of nodes are not plain.
         zones: _,
-        // Services that share cores are not plain.
-        machines: _,
         network,
         policies,
         policy_spans: _,
@@ -277,6 +276,9 @@ fn of_service(model: &Model, number: usize) -> Path {
         name: _,
         instances: _,
         placement: _,
+        // They only matter on nodes with a size, which the compact form lacks.
+        requests: _,
+        reschedule: _,
         workers: _,
         threading: Threading::Blocking | Threading::Async,
         queue_capacity,
@@ -300,6 +302,8 @@ fn of_service(model: &Model, number: usize) -> Path {
     let model::Server {
         scheduling,
         quota,
+        // Only shared cores read it.
+        cpu_share: _,
         discipline,
         is_fair,
         // A request whose caller has given up ends the compact form. The fast path looks at this.

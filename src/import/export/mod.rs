@@ -34,7 +34,6 @@ pub struct Exporter(Record);
 
 /// The values of a model in the files that it was imported from.
 #[derive(Clone, PartialEq, Debug, Default)]
-#[non_exhaustive]
 pub struct Exported {
     /// A unified diff of the files, for `git apply`; empty if none changes.
     pub diff: String,
@@ -52,7 +51,6 @@ pub struct Exported {
 
 /// A value that is changed in a file, or added to it.
 #[derive(Clone, PartialEq, Debug)]
-#[non_exhaustive]
 pub struct Change {
     /// Its path in the model.
     pub path: String,

@@ -7,7 +7,6 @@ use serde::Serialize;
 
 /// What an import has read from metrics.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, JsonSchema)]
-#[non_exhaustive]
 pub struct MetricsAccount {
     /// The metrics that give the services their requests.
     pub used: Vec<MetricUse>,
@@ -21,7 +20,6 @@ pub struct MetricsAccount {
 
 /// What one metric has counted of one service.
 #[derive(Clone, PartialEq, Debug, Serialize, JsonSchema)]
-#[non_exhaustive]
 pub struct MetricUse {
     /// Empty if the series name none.
     pub service: String,
@@ -35,7 +33,6 @@ pub struct MetricUse {
 
 /// Something that the metrics leave open or contradict.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, JsonSchema)]
-#[non_exhaustive]
 pub struct Gap {
     /// What follows for the model.
     pub kind: GapKind,
@@ -48,7 +45,6 @@ pub struct Gap {
 /// The kinds of [`Gap`], the most serious first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum GapKind {
     /// Nothing shows the calls between services, so each has workloads of its own.
     NoCalls,

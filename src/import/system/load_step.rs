@@ -4,7 +4,6 @@ use super::{Note, Origin, Step, System};
 
 /// The steps in some files, and what was left out of them.
 #[derive(Clone, PartialEq, Debug, Default)]
-#[non_exhaustive]
 pub struct LoadSteps {
     /// In the order of the files and of time.
     pub steps: Vec<LoadStep>,
@@ -25,7 +24,6 @@ pub(crate) struct TracedArrivals {
 
 /// A time of steady load, and how the system answered.
 #[derive(Clone, PartialEq, Debug, Default)]
-#[non_exhaustive]
 pub struct LoadStep {
     /// The file that shows it.
     pub source: String,
@@ -45,7 +43,6 @@ pub struct LoadStep {
 
 /// How requests come. Their rate is their count in the time of the step.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
-#[non_exhaustive]
 pub enum Pace {
     /// Whatever the answers: at their `starts_s`, or else at random times.
     #[default]
@@ -61,7 +58,6 @@ pub enum Pace {
 
 /// The requests of one kind in a step. Times are those of successful requests, where the source tells them apart.
 #[derive(Clone, PartialEq, Debug, Default)]
-#[non_exhaustive]
 pub struct StepRequests {
     /// What the source calls them, such as `GET /product/:id`. Empty for all requests together.
     pub name: String,

@@ -21,7 +21,6 @@ pub struct Note {
 
 /// Something that the files leave open, and that changes the model.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub struct Question {
     /// What is asked.
     pub text: String,

@@ -24,7 +24,6 @@ impl InUse {
 
 /// The recorded use of one resource, with which a model can be checked.
 #[derive(Clone, PartialEq, Debug)]
-#[non_exhaustive]
 pub struct RecordedUse {
     /// The service that has the resource.
     pub service: String,

@@ -4,7 +4,7 @@ use crate::language::quantity::{Bytes, CoreCount, Count, PositiveNumber};
 use crate::language::reader::{NamedMap, OptionalKey, Reader};
 use crate::language::services::ServiceShape;
 use crate::language::shape::{record, words};
-use crate::types::{Machines, NodeSize, Requests, Reschedule};
+use crate::types::{NodeSize, Requests, Reschedule};
 use clock::Duration;
 
 record! {
@@ -70,25 +70,17 @@ impl RequestsShape {
     }
 }
 
-/// Reports keys that do not go together.
-pub(crate) fn resolve(
+/// By zone: the size of its nodes. Reports keys that do not go together.
+pub(crate) fn node_sizes(
     zones: Option<&NamedMap<ZoneShape, 1>>,
-    services: Option<&NamedMap<ServiceShape, 1>>,
     cx: &mut Reader<'_>,
-) -> Machines {
-    let mut machines = Machines::default();
-    for (_, zone) in zones.iter().flat_map(|zones| &zones.0) {
-        let size = zone.as_ref().map(|zone| node_size(zone, cx));
-        machines.sizes.push(size.unwrap_or_default());
-    }
-    let services = services.iter().flat_map(|services| &services.0);
-    for service in services.filter_map(|(_, service)| service.as_ref()) {
-        machines.requests.push(requests(service, cx));
-        machines.reschedule.push(service.reschedule.value);
-        let share = service.cpu_share.as_ref();
-        machines.cpu_shares.push(share.map_or(1.0, |share| share.0));
-    }
-    machines
+) -> Vec<NodeSize> {
+    let zones = zones.iter().flat_map(|zones| &zones.0);
+    Vec::from_iter(zones.map(|(_, zone)| {
+        zone.as_ref()
+            .map(|zone| node_size(zone, cx))
+            .unwrap_or_default()
+    }))
 }
 
 fn node_size(zone: &ZoneShape, cx: &mut Reader<'_>) -> NodeSize {
@@ -117,7 +109,7 @@ fn node_size(zone: &ZoneShape, cx: &mut Reader<'_>) -> NodeSize {
     size
 }
 
-fn requests(service: &ServiceShape, cx: &mut Reader<'_>) -> Requests {
+pub(crate) fn requests(service: &ServiceShape, cx: &mut Reader<'_>) -> Requests {
     let Some(shape) = &service.requests else {
         return Requests::default();
     };

@@ -110,7 +110,7 @@ pub(crate) fn read(tree: &Node, file_stem: &str, cx: &mut Reader<'_>) -> Option<
         objectives::resolve(slo.value, tree.get("orders").is_some(), &names, cx)
     });
     let network = network::resolve(root.network, &names, cx);
-    let machines = machines::resolve(root.zones.as_deref(), root.services.as_deref(), cx);
+    let node_sizes = machines::node_sizes(root.zones.as_deref(), cx);
     cx.variables = variables::resolve(entries(root.variables), &names, cx);
     let policies = policies::resolve(entries(root.policies), &names, cx);
     let services = services::resolve(entries(root.services), &names, cx);
@@ -124,7 +124,7 @@ pub(crate) fn read(tree: &Node, file_stem: &str, cx: &mut Reader<'_>) -> Option<
         load_level::apply(level, &mut workloads, cx);
     }
     let (mut faults, bad_pushes) = root.faults.map_or_else(Default::default, |list| {
-        faults::resolve(list.value, &machines, &services, &names, cx)
+        faults::resolve(list.value, &node_sizes, &services, &names, cx)
     });
     // Like the prices, it is read from the sources.
     let _ = &root.currency;
@@ -143,7 +143,9 @@ pub(crate) fn read(tree: &Node, file_stem: &str, cx: &mut Reader<'_>) -> Option<
         .and_then(|orders| orders::resolve(orders.value, &services, &names, cx));
     events::note_push_texts(tree, &mut cx.events);
     events::note_timed_steps(tree, &mut cx.events);
-    let zones = names.zones.into_iter().flatten();
+    // The implied zone has nodes without a size.
+    let node_sizes = node_sizes.into_iter().chain([Default::default()]);
+    let zones = names.zones.into_iter().flatten().zip(node_sizes);
     let mut model = Model {
         stores: Vec::new(),
         queues,
@@ -155,8 +157,13 @@ pub(crate) fn read(tree: &Node, file_stem: &str, cx: &mut Reader<'_>) -> Option<
             .map_or_else(|| file_stem.to_owned(), |name| name.value),
         run,
         slo,
-        zones: zones.map(|(name, nodes)| Zone { name, nodes }).collect(),
-        machines,
+        zones: zones
+            .map(|((name, nodes), node_size)| Zone {
+                name,
+                nodes,
+                node_size,
+            })
+            .collect(),
         network,
         policies,
         policy_spans: Vec::new(),

@@ -54,7 +54,7 @@ pub(super) fn check(
         let workers = f64::from(service.workers);
         let (time, slots, place) = match service.server.scheduling {
             Scheduling::ProcessorSharing { cores } if share.cores > share.workers => {
-                let share = graph.model.cpu_share(number);
+                let share = graph.model.services[number].server.cpu_share;
                 (work * share, (cores * share * 1e6).round() / 1e6, "core")
             }
             _ if blocking => (held, workers, "worker"),

@@ -29,7 +29,7 @@ pub(super) fn no_room(graph: &Graph<'_>, out: &mut Warnings<'_>) {
 pub(super) fn unused_requests(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     let model = graph.model;
     for (number, service) in model.services.iter().enumerate() {
-        let has_requests = model.requests(number) != Default::default();
+        let has_requests = model.services[number].requests != Default::default();
         if has_requests && !model.needs_room(number) && service.autoscale.is_none() {
             let path = format!("services.{}.requests", service.name);
             let message = format!(
@@ -52,7 +52,7 @@ pub(super) fn unshared_cores(graph: &Graph<'_>, out: &mut Warnings<'_>) {
         for node in places
             .into_iter()
             .flatten()
-            .filter(|node| model.node_size(node.0).cores.is_none())
+            .filter(|node| model.zones[node.0].node_size.cores.is_none())
         {
             let used = nodes.entry(node).or_default();
             *used += service.cores();
@@ -93,7 +93,7 @@ pub(super) fn overloaded(
         let served = flow
             .accepted(graph, number)
             .min(1.0 / flow.utilization[number].most());
-        let cores = work / 1e9 * served * model.cpu_share(number);
+        let cores = work / 1e9 * served * model.services[number].server.cpu_share;
         let places = (0..).zip(&placed.places[number]);
         let running =
             places.filter(|(it, _)| placed.waiting.binary_search(&(number, *it)).is_err());
@@ -105,7 +105,7 @@ pub(super) fn overloaded(
     for (number, zone) in model.zones.iter().enumerate() {
         let own = loads.range((number, 0)..=(number, u32::MAX)).rev();
         let busiest = own.max_by(|one, other| one.1.total_cmp(other.1));
-        if let (Some(cores), Some((&node, &load))) = (model.node_size(number).cores, busiest)
+        if let (Some(cores), Some((&node, &load))) = (model.zones[number].node_size.cores, busiest)
             && load > cores * (1.0 + 1e-9)
         {
             let message = format!(

@@ -9,7 +9,6 @@ pub(crate) const KEYS: [&str; 4] = ["assumed", "between", "or", "see"];
 
 /// A value that a model does not know. Values are YAML.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub struct Assumption {
     /// Where it stands, as for `--set`: one path, or several if it has an anchor.
     pub paths: Vec<String>,

@@ -33,7 +33,6 @@ pub struct Diagnostic {
 
 /// What a diagnostic is about, for programs that act on it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum DiagnosticKind {
     /// A single value has the wrong type, or is out of range.
     InvalidValue,

@@ -3,22 +3,10 @@
 use super::{Model, Placement, ServiceId, ZoneId};
 use clock::Duration;
 
-/// What a model says about its nodes; read it with [`Model::node_size`] and [`Model::requests`].
-#[derive(Clone, PartialEq, Debug, Default)]
-pub struct Machines {
-    /// By zone.
-    pub(crate) sizes: Vec<NodeSize>,
-    /// By service.
-    pub(crate) requests: Vec<Requests>,
-    /// By service: the share of `compute` that needs a core.
-    pub(crate) cpu_shares: Vec<f64>,
-    /// By service.
-    pub(crate) reschedule: Vec<Reschedule>,
-}
-
 /// Where an instance may start if its node is lost, or its zone has no room.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub(crate) enum Reschedule {
+pub enum Reschedule {
+    /// In the zones of its service.
     #[default]
     OwnZones,
     /// Also in the other zones whose nodes have a size.
@@ -29,7 +17,6 @@ pub(crate) enum Reschedule {
 
 /// Each node of a zone.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
-#[non_exhaustive]
 pub struct NodeSize {
     /// The cores that its instances share; `None`: each has its own.
     pub cores: Option<f64>,
@@ -53,7 +40,6 @@ impl NodeSize {
 
 /// The room that an instance takes on its node.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
-#[non_exhaustive]
 pub struct Requests {
     /// In cores; also its weight when the node has too few.
     pub cpu: Option<f64>,
@@ -62,36 +48,14 @@ pub struct Requests {
 }
 
 impl Model {
-    /// The nodes of a zone.
-    pub fn node_size(&self, zone: ZoneId) -> NodeSize {
-        self.machines.sizes.get(zone).copied().unwrap_or_default()
-    }
-
-    /// What each instance of a service requests.
-    pub fn requests(&self, service: ServiceId) -> Requests {
-        let requests = self.machines.requests.get(service);
-        requests.copied().unwrap_or_default()
-    }
-
-    pub(crate) fn reschedule(&self, service: ServiceId) -> Reschedule {
-        let reschedule = self.machines.reschedule.get(service);
-        reschedule.copied().unwrap_or_default()
-    }
-
-    /// The share of a service's `compute` time that needs a core.
-    pub fn cpu_share(&self, service: ServiceId) -> f64 {
-        let share = self.machines.cpu_shares.get(service);
-        share.copied().unwrap_or(1.0)
-    }
-
     /// Whether any node has `cores` or `memory`.
     pub fn has_limited_nodes(&self) -> bool {
-        self.machines.sizes.iter().any(|size| size.is_limited())
+        self.zones.iter().any(|zone| zone.node_size.is_limited())
     }
 
     /// The nodes with `cores` or `memory`, in order: their zones, and their numbers there from 0.
     pub fn limited_nodes(&self) -> impl Iterator<Item = (ZoneId, u32)> {
-        let zones = (0..self.zones.len()).filter(|&zone| self.node_size(zone).is_limited());
+        let zones = (0..self.zones.len()).filter(|&zone| self.zones[zone].node_size.is_limited());
         zones.flat_map(|zone| (0..self.zones[zone].nodes.unwrap_or(0)).map(move |it| (zone, it)))
     }
 
@@ -104,9 +68,9 @@ impl Model {
     pub fn zones_of(&self, service: ServiceId) -> Vec<ZoneId> {
         match &self.services[service].placement {
             Placement::Anywhere => (0..self.zones.len()).collect(),
-            Placement::Zones(own) if self.reschedule(service) == Reschedule::AnyZone => {
+            Placement::Zones(own) if self.services[service].reschedule == Reschedule::AnyZone => {
                 let is_spare =
-                    |zone: &ZoneId| !own.contains(zone) && self.node_size(*zone).is_limited();
+                    |zone: &ZoneId| !own.contains(zone) && self.zones[*zone].node_size.is_limited();
                 let spare = (0..self.zones.len()).filter(is_spare);
                 own.iter().copied().chain(spare).collect()
             }
@@ -128,11 +92,11 @@ impl Model {
 
     fn may_run_on(&self, service: ServiceId, is: fn(NodeSize) -> bool) -> bool {
         match &self.services[service].placement {
-            Placement::Zones(zones) if self.reschedule(service) != Reschedule::AnyZone => {
-                zones.iter().any(|&zone| is(self.node_size(zone)))
+            Placement::Zones(zones) if self.services[service].reschedule != Reschedule::AnyZone => {
+                zones.iter().any(|&zone| is(self.zones[zone].node_size))
             }
             Placement::Anywhere | Placement::Zones(_) => {
-                self.machines.sizes.iter().copied().any(is)
+                self.zones.iter().any(|zone| is(zone.node_size))
             }
             Placement::External => false,
         }

@@ -4,9 +4,9 @@ use super::Disruption;
 use super::reconciler::{disruptions_of, keeps_identity};
 use super::timeline::WrittenEvents;
 use super::{
-    ConfigCentre, Deployment, Distribution, FallbackCall, Fault, Machines, MessageQueue, Network,
-    Orders, Policy, PolicyId, Pool, Revision, Run, Service, ServiceId, Slo, Step, Store, Target,
-    Variable, Workload, Zone,
+    ConfigCentre, Deployment, Distribution, FallbackCall, Fault, MessageQueue, Network, Orders,
+    Policy, PolicyId, Pool, Revision, Run, Service, ServiceId, Slo, Step, Store, Target, Variable,
+    Workload, Zone,
 };
 use crate::syntax::sources::Sources;
 use policy::config::LayerConfig;
@@ -24,8 +24,7 @@ pub struct Model {
     pub slo: Slo,
     /// At least one.
     pub zones: Vec<Zone>,
-    /// The size of nodes, and what instances request of them.
-    pub machines: Machines,
+
     /// Latency and loss of messages.
     pub network: Network,
     /// In the order of the file.

@@ -4,12 +4,14 @@ use super::faults::percent;
 use super::{Distribution, InstancePlace, Model, ServiceId, ZoneId};
 
 /// A zone with its nodes `NAME-1 … NAME-n`.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Debug)]
 pub struct Zone {
     /// The zone's name; `default` if the model has no zones.
     pub name: String,
     /// The number of nodes; `None` (only for the implied zone): one node per instance.
     pub nodes: Option<u32>,
+    /// What each of them has.
+    pub node_size: super::NodeSize,
 }
 
 /// Latency and loss of messages.

@@ -19,7 +19,6 @@ pub type InstancePlace = Option<(ZoneId, u32)>;
 
 /// Where the instances are when a run begins.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Placed {
     /// See [`Model::places`].
     pub places: Vec<Vec<InstancePlace>>,

@@ -52,7 +52,7 @@ fn amounts(cores: Option<f64>, memory: Option<u64>, absent: u64) -> Amounts {
 impl Scheduler {
     fn empty(model: &Model) -> Self {
         let zones = model.zones.iter().enumerate().map(|(number, zone)| {
-            let size = model.node_size(number);
+            let size = model.zones[number].node_size;
             let all = amounts(size.cores, size.memory, u64::MAX);
             let reserved = amounts(size.reserved.cpu, size.reserved.memory, 0);
             Zone {
@@ -62,7 +62,7 @@ impl Scheduler {
             }
         });
         let services = model.services.iter().enumerate().map(|(number, service)| {
-            let requests = model.requests(number);
+            let requests = model.services[number].requests;
             Needs {
                 requests: amounts(requests.cpu, requests.memory, 0),
                 zones: model.zones_of(number),
@@ -184,9 +184,4 @@ impl Scheduler {
     pub fn requested(&self, (zone, node): NodePlace) -> [u64; 2] {
         self.zones[zone].nodes[node as usize].taken
     }
-}
-
-/// Whether the instances of a service stay on a node that is lost: `reschedule: never`.
-pub fn stays_on_node(model: &Model, service: ServiceId) -> bool {
-    model.reschedule(service) == super::Reschedule::Never
 }

@@ -10,6 +10,8 @@ pub struct Server {
     pub scheduling: Scheduling,
     /// Limits the core time of each period; `None`: requests share the cores at every moment.
     pub quota: Option<Quota>,
+    /// The share of `compute` time that needs a core, above 0.
+    pub cpu_share: f64,
     /// The order in which they are served.
     pub discipline: Discipline,
     /// Whether tenants take turns in the queue. `discipline` is then FIFO, and `queue_capacity` counts for each tenant.

@@ -2,7 +2,7 @@
 
 use super::{
     Admission, Autoscale, Balancing, Discovery, DiscoveryPreset, Endpoint, HeldPer, Lifecycle,
-    Placement, Replication, Scheduling, Server, ServiceId, Standby, Step,
+    Placement, Replication, Requests, Reschedule, Scheduling, Server, ServiceId, Standby, Step,
 };
 use clock::Duration;
 use policy::config::{LayerConfig, PolicyConfig, Role};
@@ -16,6 +16,10 @@ pub struct Service {
     pub instances: u32,
     /// The zones of the instances.
     pub placement: Placement,
+    /// The room that each instance takes on its node.
+    pub requests: Requests,
+    /// Where an instance may start if its node is lost.
+    pub reschedule: Reschedule,
     /// The number of requests that one instance serves at a time, at least 1.
     pub workers: u32,
     /// Whether a request holds its worker while it waits for calls.
@@ -147,15 +151,14 @@ impl Service {
         self.standby.as_ref()?.lag
     }
 
+    /// Whether its instances stay on a node that is lost.
+    pub fn stays_on_node(&self) -> bool {
+        self.reschedule == Reschedule::Never
+    }
+
     /// Whether one instance leads: that of a replicated log, or a primary with standbys.
     pub fn has_leader(&self) -> bool {
         self.replication.is_some() || self.standby.is_some()
-    }
-
-    /// The number of requests that an instance can hold; one more gets it killed. `None`: any number.
-    pub fn max_held(&self) -> Option<u64> {
-        let memory = self.server.memory?;
-        (memory.limit - memory.base).checked_div(memory.per_request)
     }
 }
 

@@ -12,7 +12,6 @@ use std::collections::BTreeMap;
 
 /// Something that a model schedules.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub struct Event {
     /// What it is.
     pub id: EventId,

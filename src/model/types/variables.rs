@@ -7,7 +7,6 @@ pub type VariableId = u32;
 
 /// A named number, such as the rows of a table or the credits of a disk.
 #[derive(Clone, PartialEq, Debug)]
-#[non_exhaustive]
 pub struct Variable {
     /// Its name in the model.
     pub name: String,
@@ -27,7 +26,6 @@ pub struct Variable {
 
 /// Who shares a value of a variable.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum VariableScope {
     /// All steps.
     Model,
@@ -39,7 +37,6 @@ pub enum VariableScope {
 
 /// What a variable can follow.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum ServiceFigure {
     /// The requests that wait for a worker.
     QueueLength,
@@ -51,7 +48,6 @@ pub enum ServiceFigure {
 
 /// The condition of an `if` step.
 #[derive(Clone, Copy, PartialEq, Debug)]
-#[non_exhaustive]
 pub struct Condition {
     /// The variable that is tested.
     pub variable: VariableId,

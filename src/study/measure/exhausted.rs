@@ -94,7 +94,7 @@ impl Finder<'_> {
     fn service(&mut self, s: usize) {
         let (service, rows) = (&self.parts.model.services[s], &self.windows.services[s]);
         let model = self.parts.model;
-        let cpu_share = model.cpu_share(s);
+        let cpu_share = model.services[s].server.cpu_share;
         let windows = self.windows;
         let mut consumers = model.queues.iter().flat_map(|queue| &queue.consumers);
         // A standby serves no calls, but it consumes messages.
@@ -214,7 +214,7 @@ impl Finder<'_> {
     fn nodes(&mut self) {
         for (at, (&(zone, _), rows)) in self.parts.nodes.iter().zip(&self.windows.nodes).enumerate()
         {
-            let cores = self.parts.model.node_size(zone).cores.unwrap_or(0.0);
+            let cores = self.parts.model.zones[zone].node_size.cores.unwrap_or(0.0);
             let rows = rows.iter().zip(&self.windows.covered);
             let usage =
                 rows.map(|(row, ns)| (row.totals.core_seconds().0, cores * *ns as f64 / 1e9));

@@ -56,7 +56,7 @@ impl Combined<'_> {
             .iter()
             .zip(&windows.nodes)
             .filter_map(|(&node, rows)| {
-                let cores = model.node_size(node.0).cores?;
+                let cores = model.zones[node.0].node_size.cores?;
                 Some((
                     model.node_name(node),
                     node_series(model, cores, rows, &seconds),

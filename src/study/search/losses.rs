@@ -58,7 +58,7 @@ fn moves(model: &Model, service: usize, lost: &[Place]) -> bool {
         !lost.contains(&Place::Zone(zone)) && !lost.contains(&Place::Node(zone, node))
     };
     if !model.needs_room(service)
-        || model::stays_on_node(model, service)
+        || model.services[service].stays_on_node()
         || lost.contains(&Place::Service(service))
     {
         return false;
@@ -69,7 +69,7 @@ fn moves(model: &Model, service: usize, lost: &[Place]) -> bool {
         .reschedule_after;
     let placed = model.placed();
     placed.places[service].iter().flatten().any(|&own| {
-        let size = model.node_size(own.0);
+        let size = model.zones[own.0].node_size;
         !is_left(own)
             && size.is_limited()
             && tolerated.unwrap_or(size.reschedule_after) < model.run.duration
@@ -80,7 +80,7 @@ fn moves(model: &Model, service: usize, lost: &[Place]) -> bool {
 /// The time after which the last instance of some lost nodes or zones has started elsewhere; `None` if none moves.
 pub(crate) fn moving(model: &Model, lost: &[Place]) -> Option<Duration> {
     let nodes = lost.iter().filter_map(|place| match place {
-        Place::Zone(zone) | Place::Node(zone, _) => Some((*place, model.node_size(*zone))),
+        Place::Zone(zone) | Place::Node(zone, _) => Some((*place, model.zones[*zone].node_size)),
         _ => None,
     });
     let each = nodes
@@ -90,7 +90,7 @@ pub(crate) fn moving(model: &Model, lost: &[Place]) -> Option<Duration> {
                 .instances_at(place)
                 .into_iter()
                 .map(|(service, ..)| service)
-                .filter(|id| model.needs_room(*id) && !model::stays_on_node(model, *id));
+                .filter(|id| model.needs_room(*id) && !model.services[*id].stays_on_node());
             movable.map(move |id| {
                 let waiting = model.services[id]
                     .lifecycle

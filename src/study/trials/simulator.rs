@@ -141,13 +141,10 @@ impl<'a> Simulator<'a> {
         let is_profiled = self.causes && number < PROFILED_REPLICATIONS;
         if is_profiled {
             let (duration, is_complete) = (self.model.run.duration, self.has_complete_profile);
-            cluster::profile(
-                &mut trial.world,
-                ProfilePlan {
-                    duration,
-                    is_complete,
-                },
-            );
+            trial.world.profile(ProfilePlan {
+                duration,
+                is_complete,
+            });
         }
         trial.world.counters.measure_from(schedule.warmup_end);
         let mut ended = trial.run(&mut recorder);

@@ -72,7 +72,6 @@ impl OrderState {
 
 /// An order at the end of a run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub struct PlacedOrder {
     /// Its state.
     pub state: OrderState,

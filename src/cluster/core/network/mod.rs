@@ -8,7 +8,6 @@
 //! [`signals`] or a station's message, or as what a connection meets ([`reach`]). [`outside`] lists the exceptions.
 
 pub(super) mod location;
-pub(super) mod outside;
 pub(super) mod reach;
 pub(super) mod signals;
 pub(super) mod tcp;

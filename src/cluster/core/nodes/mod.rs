@@ -151,10 +151,11 @@ impl Nodes {
         let services = model.services.iter().enumerate().map(|(number, service)| {
             let added = service.autoscale.as_ref().and_then(|it| it.nodes.as_ref());
             model.needs_room(number).then(|| Needs {
-                weight: (model.requests(number).cpu).map(|cpu| (cpu * PARTS).round() as u64),
-                cpu_share: model.cpu_share(number),
+                weight: (model.services[number].requests.cpu)
+                    .map(|cpu| (cpu * PARTS).round() as u64),
+                cpu_share: model.services[number].server.cpu_share,
                 zones: model.zones_of(number),
-                stays: model::stays_on_node(model, number),
+                stays: model.services[number].stays_on_node(),
                 reschedule_after: model.services[number].lifecycle.reconciler.reschedule_after,
                 node_timeout: match &service.discovery {
                     Discovery::Kubernetes(kubernetes) => kubernetes.node_timeout,
@@ -165,13 +166,13 @@ impl Nodes {
         });
         let list = by_place
             .keys()
-            .map(|&it| Node::new(it, model.node_size(it.0)));
+            .map(|&it| Node::new(it, model.zones[it.0].node_size));
         Self {
             list: list.collect(),
             guests: guests.collect(),
             services: services.collect(),
             sizes: (0..model.zones.len())
-                .map(|it| model.node_size(it))
+                .map(|it| model.zones[it].node_size)
                 .collect(),
             by_place,
             scheduler: placed.scheduler,

@@ -45,6 +45,7 @@ mod network;
 mod nodes;
 mod open_connections;
 mod orders;
+mod overlapping_pushes;
 mod pacing;
 mod participants;
 mod paths;

@@ -10,6 +10,7 @@ mod idle;
 mod inert;
 mod laws;
 mod ledger;
+mod outside;
 mod partitions;
 mod simple;
 mod spans;

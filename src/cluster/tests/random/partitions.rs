@@ -3,9 +3,9 @@
 
 use super::history::{Deed, What, deeds, first_difference, model_of, with_faults};
 use super::laws::for_each_model;
+use super::outside::Outside;
 use clock::{Duration, Instant};
 use model::Model;
-use stormglass_cluster::Outside;
 
 /// No other event of a generated model is at this time.
 const CUT: Duration = Duration::from_nanos(70_301_000);

@@ -189,7 +189,10 @@ fn overlapping_spans_that_do_not_stretch_are_waiting() {
         let text = model(&String::from_iter((1..=200).map(request)), "cpuset: '0'");
         let read = model::read(&text, "imported.yaml", &(), &[]).unwrap().model;
         let render = read.services.iter().position(|one| one.name == "render");
-        assert!(read.cpu_share(render.unwrap()) < 0.1, "{text}");
+        assert!(
+            read.services[render.unwrap()].server.cpu_share < 0.1,
+            "{text}"
+        );
         assert!((work(&text, "render") / 160.0 - 1.0).abs() < 0.05, "{text}");
     }
 }

@@ -58,7 +58,7 @@ fn means(text: &str, target: &str) -> Means {
             .steps,
         1.0,
     );
-    means.cpu_ms = means.compute_ms * model.cpu_share(service.unwrap());
+    means.cpu_ms = means.compute_ms * model.services[service.unwrap()].server.cpu_share;
     means
 }
 

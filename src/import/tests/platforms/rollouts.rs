@@ -2,7 +2,7 @@
 
 use super::object;
 use crate::common::imported;
-use model::{DisruptionBudget, ReconcilerSettings, stays_on_node};
+use model::{DisruptionBudget, ReconcilerSettings};
 use model::{Model, Portion, Strategy};
 
 /// The model of a workload with these keys in its own specification and in that of its pods, beside other objects.
@@ -113,6 +113,6 @@ fn a_toleration_begins_when_the_node_is_found_unreachable() {
             .as_secs_f64(),
         80.0
     );
-    assert!(stays_on_node(&tolerating(""), 0));
-    assert!(!stays_on_node(&tolerating("effect: NoSchedule"), 0));
+    assert!(tolerating("").services[0].stays_on_node());
+    assert!(!tolerating("effect: NoSchedule").services[0].stays_on_node());
 }

@@ -9,7 +9,7 @@ use crate::language::config::BadPush;
 use crate::language::names::Names;
 use crate::language::reader::{List, OptionalKey, Reader, Spanned};
 use crate::syntax::problem::Span;
-use crate::types::{CrashMode, Each, Fault, FaultKind, Machines, Occurrence, Part, Place, Service};
+use crate::types::{CrashMode, Each, Fault, FaultKind, NodeSize, Occurrence, Part, Place, Service};
 use clock::{Duration, Instant};
 pub(crate) use kind::FaultShape;
 
@@ -20,7 +20,7 @@ const KILL: Duration = Duration::from_millis(1);
 /// bad configurations that faults push.
 pub(crate) fn resolve(
     faults: List<FaultShape>,
-    machines: &Machines,
+    node_sizes: &[NodeSize],
     services: &[Service],
     names: &Names,
     cx: &mut Reader<'_>,
@@ -59,7 +59,7 @@ pub(crate) fn resolve(
                 .help("use `each: node`, or `stop` for single instances");
         }
         if let (Some(drain), Some(kind)) = (drain, &kind) {
-            check_drain(drain, kind, machines, cx);
+            check_drain(drain, kind, node_sizes, cx);
         }
         if let (Some(each), Some(kind)) = (each, &kind) {
             check_each(each.span, kind, cx);
@@ -101,8 +101,8 @@ fn occurrence(fault: &mut FaultShape) -> Option<Occurrence> {
 }
 
 /// Reports a drain of nodes whose instances cannot move.
-fn check_drain(at: Span, kind: &FaultKind, machines: &Machines, cx: &mut Reader<'_>) {
-    let size = (kind.place()).and_then(|place| machines.sizes.get(place.part()?.zone?));
+fn check_drain(at: Span, kind: &FaultKind, node_sizes: &[NodeSize], cx: &mut Reader<'_>) {
+    let size = (kind.place()).and_then(|place| node_sizes.get(place.part()?.zone?));
     if cx.problems.is_empty() && !size.is_some_and(|size| size.is_limited()) {
         cx.problem(at, "`drain` needs a zone with `cores` or `memory`")
             .help("instances only move between nodes that have a size: add `cores` to the zone, or use `stop`");

@@ -35,6 +35,7 @@ pub(super) fn service(
     // It changes no run; searches read it from the model's sources.
     let _ = &shape.proxy;
     let instances = shape.instances.0.max(1);
+    let requests = crate::language::machines::requests(&shape, cx);
     let periodic = periodic_jobs(id, &shape, names, cx);
     let server = server(&shape, cx);
     let cpu = (most_cpu(&shape, server.scheduling), requested_cpu(&shape));
@@ -81,6 +82,8 @@ pub(super) fn service(
     Service {
         name,
         instances,
+        requests,
+        reschedule: *shape.reschedule,
         autoscale: (shape.autoscale)
             .map(|it| resolve_autoscale(it.value, shape.instances.0, cpu, names, cx)),
         placement: resolve_placement(
@@ -114,6 +117,7 @@ fn server(shape: &ServiceShape, cx: &mut Reader<'_>) -> Server {
     Server {
         scheduling,
         quota,
+        cpu_share: shape.cpu_share.as_ref().map_or(1.0, |share| share.0),
         discipline: match &shape.queue.discipline.value {
             DisciplineShape::Fifo | DisciplineShape::Fair => Discipline::Fifo,
             DisciplineShape::Lifo => Discipline::Lifo,

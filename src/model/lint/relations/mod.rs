@@ -53,7 +53,7 @@ impl Conflict {
         }
     }
 
-    /// Whether `check --strict` lets it pass. Only these rules fail a build, as they have in earlier releases.
+    /// Whether `check --strict` lets it pass. The manual names the rules that fail a build.
     pub(super) fn is_advisory(&self) -> bool {
         ![
             short_pre_stop::RULE,

@@ -335,6 +335,7 @@ fn defaults_of_absent_keys() {
     assert_eq!(
         model.zones,
         [Zone {
+            node_size: Default::default(),
             name: "default".to_owned(),
             nodes: None
         }]
@@ -365,12 +366,15 @@ fn defaults_of_absent_keys() {
             name: "s".to_owned(),
             instances: 1,
             placement: Placement::Anywhere,
+            requests: Default::default(),
+            reschedule: Default::default(),
             workers: 1,
             threading: Threading::Blocking,
             queue_capacity: None,
             server: Server {
                 scheduling: Scheduling::Fcfs,
                 quota: None,
+                cpu_share: 1.0,
                 discipline: Discipline::Fifo,
                 is_fair: false,
                 abandoned: Abandoned::Serve,

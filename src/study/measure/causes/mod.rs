@@ -14,8 +14,8 @@ use crate::measure::combine::Combined;
 use crate::measure::windows::window_at;
 use crate::record::{Cause, CauseCount, Causes, FaultSpan, UNANSWERED};
 use clock::{Duration, Instant};
+use cluster::Detail;
 use cluster::{CauseCounts, ChainId, Chains, EdgeId, Link, Occurrences, RootCause};
-use cluster::{Detail, detailed_links};
 use model::FaultKind;
 use policy::Outcome;
 use std::collections::BTreeMap;
@@ -100,7 +100,7 @@ impl CauseRecorder {
         for &(window, edge, end, chain, n) in &self.ended {
             let links = known
                 .entry(chain)
-                .or_insert_with(|| detailed_links(chains, chain));
+                .or_insert_with(|| Vec::from_iter(chains.detailed_links(chain)));
             let of = pooled.chains.entry(links.clone()).or_default();
             of.entry((window, edge, end))
                 .or_insert(Occurrences::NEVER)

@@ -8,8 +8,8 @@ use crate::measure::schedule::Schedule;
 use crate::record::ObjectiveRecord;
 use crate::record::profile::{Fate, Population, Profile, ProfileRow};
 use clock::{Duration, Instant};
+use cluster::Subject;
 use cluster::{ChainId, World};
-use cluster::{Subject, detailed_links, sum_profile};
 use model::{Model, QuantileLimits};
 use stats::Histogram;
 use std::cmp::Reverse;
@@ -83,7 +83,7 @@ impl PooledProfiles {
             profiles.0.entry(subject).or_default().latencies = counted(latencies, &own);
             limits.insert(subject, own);
         }
-        let sums = sum_profile(world, &limits, (schedule.warmup_end, end), schedule.window);
+        let sums = world.sum_profile(&limits, (schedule.warmup_end, end), schedule.window);
         let mut known: BTreeMap<ChainId, Links> = BTreeMap::new();
         for ((subject, chain), rows) in sums {
             let (Some(chains), Some(own)) = (world.chains(), profiles.0.get_mut(&subject)) else {
@@ -91,7 +91,7 @@ impl PooledProfiles {
             };
             let links = known
                 .entry(chain)
-                .or_insert_with(|| detailed_links(chains, chain));
+                .or_insert_with(|| Vec::from_iter(chains.detailed_links(chain)));
             own.add(links, rows);
         }
         profiles

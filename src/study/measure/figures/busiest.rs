@@ -7,7 +7,6 @@ use crate::measure::metrics::Unit::{Count, Ratio};
 use crate::measure::observed::per;
 use crate::record::{Exhausted, Value};
 use clock::Instant;
-use cluster::quota_meters;
 use cluster::{Counters, PartitionLoad, ServiceCounters};
 use model::{Model, Sharing};
 use stats::Gauge;
@@ -99,7 +98,7 @@ impl PartitionTotals {
 fn totals(service: &ServiceCounters, now: Instant) -> impl Iterator<Item = [u128; 2]> + Clone {
     (service.by_instance.iter().enumerate()).map(move |(number, load)| {
         let [busy, waiting] = [load.busy, load.waiting].map(|it| it.integral(now.as_nanos()));
-        let quota = quota_meters(service).get(number);
+        let quota = service.quotas.get(number);
         [quota.map_or(busy, |meter| meter.serving_time(now)), waiting]
     })
 }

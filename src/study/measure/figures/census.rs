@@ -4,8 +4,8 @@ use super::{Row, Table};
 use crate::measure::metrics::Better::{Less, More};
 use crate::measure::metrics::Unit::Count;
 use clock::Instant;
+use cluster::CensusExtremes;
 use cluster::Counters;
-use cluster::{CensusExtremes, census};
 use model::{Disruption, disruptions_of, is_reconciled};
 use std::collections::BTreeMap;
 
@@ -21,7 +21,7 @@ impl Census {
     /// By service, for the measured time between these two.
     pub(crate) fn all(counters: &Counters, from: Instant, end: Instant) -> BTreeMap<usize, Self> {
         let mut all = BTreeMap::new();
-        for (&service, own) in census(counters) {
+        for (&service, own) in &counters.census {
             let drain_ms = (own.draining.level() == 0)
                 .then(|| own.draining.integral(end.as_nanos()) as f64 / 1e6);
             let extremes = own.extremes(from, end);

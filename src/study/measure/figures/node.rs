@@ -86,7 +86,9 @@ pub(crate) struct Node {
 impl Node {
     /// All nodes of a model, by their use in so many seconds.
     pub(crate) fn all(model: &Model, used: Vec<NodeUse>, seconds: f64) -> Vec<Self> {
-        let sizes = model.limited_nodes().map(|(zone, _)| model.node_size(zone));
+        let sizes = model
+            .limited_nodes()
+            .map(|(zone, _)| model.zones[zone].node_size);
         Vec::from_iter(sizes.zip(used).map(|(size, used)| Self {
             seconds,
             size,
@@ -110,7 +112,7 @@ fn largest(used: impl DoubleEndedIterator<Item = (ServiceId, u128)>) -> Option<(
 }
 
 fn size(parts: &ModelParts<'_>, node: usize) -> NodeSize {
-    parts.model.node_size(parts.nodes[node].0)
+    parts.model.zones[parts.nodes[node].0].node_size
 }
 
 fn name(parts: &ModelParts<'_>, service: ServiceId) -> Value {

@@ -10,7 +10,6 @@ use crate::measure::observed::per;
 use crate::record::Resource;
 use clock::Instant;
 use cluster::ServiceCounters;
-use cluster::{other_holders, quota_meters};
 use model::{Memory, Model, Scheduling};
 use stats::Gauge;
 
@@ -100,7 +99,7 @@ impl ServiceTotals {
             queue: until_now(&service.queue),
             busy: service.busy_time(now),
             serving: service.serving_time(now),
-            asked: match quota_meters(service) {
+            asked: match &service.quotas[..] {
                 [] => 0,
                 _ => until_now(&service.busy) / u128::from(service.core_parts.max(1)),
             },
@@ -112,7 +111,7 @@ impl ServiceTotals {
             more_workers: until_now(&service.more_workers),
             fewer_workers: until_now(&service.fewer_workers),
             up: until_now(&service.up),
-            other_holders: until_now(other_holders(service)),
+            other_holders: until_now(&service.other_holders),
             instances: until_now(&service.instances),
             scaled_up: service.scaled_up,
             scaled_down: service.scaled_down,

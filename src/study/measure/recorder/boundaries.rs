@@ -185,7 +185,7 @@ impl Recorder<'_> {
             self.windows.services[s].push(totals.since(mark));
             *mark = totals;
         }
-        for (service, own) in cluster::census(counters) {
+        for (service, own) in &counters.census {
             self.windows
                 .census
                 .entry(*service)

@@ -283,7 +283,7 @@ impl<'a> Recorder<'a> {
     pub(crate) fn count_unfinished(&mut self, end: Instant, world: &World) {
         let warmup_end = self.schedule.warmup_end;
         for (at, queue) in self.queues.iter_mut().enumerate() {
-            queue.truncated = cluster::truncated_messages(world, at);
+            queue.truncated = world.truncated_messages(at);
             queue.left(warmup_end, world.messages_in_queue(at));
             queue.never_stored = world.messages_never_stored(at);
             for (workload, published) in world.messages_by_workload(at) {
@@ -292,7 +292,7 @@ impl<'a> Recorder<'a> {
                 }
             }
         }
-        for (queue, workload, started) in cluster::unhandled_messages(world) {
+        for (queue, workload, started) in world.unhandled_messages() {
             if started >= warmup_end {
                 self.queues[queue].unhandled(end.since(started));
                 self.queue_workloads
@@ -306,11 +306,11 @@ impl<'a> Recorder<'a> {
         for (step, started) in world.stuck_transactions() {
             self.transactions[step].counts.stuck += u64::from(started >= warmup_end);
         }
-        let overdue = cluster::overdue_transactions(world, end);
+        let overdue = world.overdue_transactions(end);
         for (step, overdue) in self.transactions.iter_mut().zip(overdue) {
             step.overdue = overdue;
         }
-        for transaction in cluster::unfinished_transactions(world) {
+        for transaction in world.unfinished_transactions() {
             if transaction.started >= warmup_end {
                 self.transactions[transaction.step].count_unfinished(end, transaction);
             }
@@ -509,7 +509,7 @@ impl<'a> Recorder<'a> {
                 &*latencies
             };
             let unanswered = unanswered(waited, answered, issued, seconds);
-            let failed = cluster::failure_times(counters, w);
+            let failed = &counters.failure_times[w];
             for age in may_succeed(unanswered.clone(), latencies, failed) {
                 latencies.record(age.as_nanos());
             }

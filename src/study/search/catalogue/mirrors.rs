@@ -28,7 +28,7 @@ impl Mirrors {
         let alike = Vec::from_iter((0..model.services.len()).map(|at| are_alike(model, at)));
         // Instances on nodes with a size are alike only among the same neighbours.
         let mut nodes = BTreeMap::from_iter(model.limited_nodes().map(|node| {
-            let size = model.node_size(node.0);
+            let size = model.zones[node.0].node_size;
             let cores = size.cores.unwrap_or(0.0).to_bits();
             (node, mix(cores, size.memory.unwrap_or(0)))
         }));

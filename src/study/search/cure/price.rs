@@ -42,7 +42,7 @@ impl Hardware {
             let cores =
                 (stated_cores(after) - stated_cores(before)).max(0.0) * f64::from(is_priced);
             let growth = cores / stated_cores(before);
-            hardware.price.cores += count * cores * old.cpu_share(at);
+            hardware.price.cores += count * cores * old.services[at].server.cpu_share;
             hardware.size += LARGER * count * growth;
             if let Some((before, after)) = before.server.memory.zip(after.server.memory) {
                 let more = after.limit.saturating_sub(before.limit) as f64;
@@ -64,8 +64,8 @@ impl Hardware {
             let count = zone.nodes.unwrap_or(0);
             let added = count.saturating_sub(before);
             let [was, is] = [
-                old.node_size(at.min(old.zones.len() - 1)),
-                new.node_size(at),
+                old.zones[at.min(old.zones.len() - 1)].node_size,
+                zone.node_size,
             ];
             let cores = was.cores.zip(is.cores).map(|(was, is)| (is - was).max(0.0));
             let memory = was.memory.zip(is.memory);
@@ -79,7 +79,7 @@ impl Hardware {
             hardware.charge(f64::from(added) + f64::from(count) * growth, is.price);
         }
         let added = nodes_on_demand(new).saturating_sub(nodes_on_demand(old));
-        let prices = (0..new.zones.len()).filter_map(|zone| new.node_size(zone).price);
+        let prices = (0..new.zones.len()).filter_map(|zone| new.zones[zone].node_size.price);
         hardware.price.nodes += added;
         hardware.size += f64::from(added);
         hardware.charge(added.into(), prices.reduce(f64::max));
@@ -132,8 +132,8 @@ fn nodes_on_demand(model: &Model) -> u32 {
     let share_of_node = |(service, _): (usize, u32)| {
         model.services[service].autoscale.as_ref()?.nodes.as_ref()?;
         let (node, requests) = (
-            model.node_size(*model.zones_of(service).first()?),
-            model.requests(service),
+            model.zones[*model.zones_of(service).first()?].node_size,
+            model.services[service].requests,
         );
         let by_cores = node.cores.zip(requests.cpu).map(|(all, each)| all / each);
         let by_memory = node

@@ -434,7 +434,7 @@ fn nodes(variant: &Variant<'_>) -> Vec<NodesAtPeak> {
     let model = &variant.model;
     let nodes = model.limited_nodes().collect_vec();
     let zones = nodes.chunk_by(|a, b| a.0 == b.0).map(|own| {
-        let (size, count) = (model.node_size(own[0].0), own.len() as u32);
+        let (size, count) = (model.zones[own[0].0].node_size, own.len() as u32);
         let busy = own.iter().filter_map(|node| {
             variant.mean(Kind::Node.key(&model.node_name(*node), Figure::Utilization))
         });

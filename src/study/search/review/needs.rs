@@ -231,11 +231,13 @@ impl<'a> Bill<'a> {
             .zones
             .iter()
             .enumerate()
-            .filter(|(id, _)| today.node_size(*id).is_limited());
+            .filter(|(_, zone)| zone.node_size.is_limited());
         services
-            .chain(zones.map(|(id, zone)| {
-                footprint(&zone.name, true, today.node_size(id).price, of_zone, id)
-            }))
+            .chain(
+                zones.map(|(id, zone)| {
+                    footprint(&zone.name, true, zone.node_size.price, of_zone, id)
+                }),
+            )
             .collect()
     }
 }
@@ -247,7 +249,7 @@ fn owner(name: &str, is_zone: bool) -> String {
 fn of_zone(model: &Model, id: usize) -> Footprint {
     Footprint {
         count: model.zones[id].nodes.unwrap_or(0),
-        cores: model.node_size(id).cores,
+        cores: model.zones[id].node_size.cores,
         workers: None,
         has_standby: false,
         min: None,
@@ -261,7 +263,7 @@ fn of_zone(model: &Model, id: usize) -> Footprint {
 pub(super) fn stated_cores(model: &Model, id: usize) -> Option<f64> {
     match model.services[id].server.scheduling {
         Scheduling::ProcessorSharing { cores } if cores < UNLIMITED_CORES => {
-            Some(rounded(cores * model.cpu_share(id)))
+            Some(rounded(cores * model.services[id].server.cpu_share))
         }
         _ => None,
     }

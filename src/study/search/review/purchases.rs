@@ -267,7 +267,7 @@ impl Item<'_> {
                 None if unit == PurchasedUnit::Nodes => {
                     Some(model.zones[zone?].nodes.unwrap_or(1).into())
                 }
-                None => model.node_size(zone?).cores,
+                None => model.zones[zone?].node_size.cores,
             }
         };
         Some(PurchasedAmount {

@@ -219,7 +219,7 @@ impl<'a> Planner<'a> {
         let (is_zone, to) = (section == "zones", set.value.parse::<u32>().ok()?);
         let (from, each) = if is_zone {
             let id = model.zones.iter().position(|zone| zone.name == name)?;
-            (model.zones[id].nodes?, model.node_size(id).price)
+            (model.zones[id].nodes?, model.zones[id].node_size.price)
         } else {
             let service = model.services.iter().find(|service| {
                 service.name == name && service.autoscale.is_none() == (key == "instances")

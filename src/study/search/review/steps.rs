@@ -136,8 +136,8 @@ fn resources(model: &Model) -> Vec<(String, PurchasedUnit, f64)> {
     let mut all = vec![(String::new(), PurchasedUnit::Nodes, nodes)];
     for (id, zone) in model.zones.iter().enumerate() {
         all.extend(
-            model
-                .node_size(id)
+            model.zones[id]
+                .node_size
                 .cores
                 .map(|cores| (zone.name.clone(), PurchasedUnit::NodeCores, cores)),
         );

@@ -41,7 +41,7 @@ fn stated(loaded: &Loaded, service: ServiceId, key: &str) -> Option<f64> {
 pub(super) fn node_cores(model: &Model, service: ServiceId) -> Option<f64> {
     let zones = model.zones_of(service).into_iter();
     zones
-        .filter_map(|zone| model.node_size(zone).cores)
+        .filter_map(|zone| model.zones[zone].node_size.cores)
         .reduce(f64::min)
 }
 
@@ -73,7 +73,8 @@ pub(super) fn alternatives(
             .filter(|it| throttles && *it < threads)
             .map(|it| (TIMES * it).min(threads));
         let used = ample.cores.get(at).copied();
-        let used = used.filter(|_| model.requests(at).cpu.is_some() && model.shares_cores(at));
+        let used =
+            used.filter(|_| model.services[at].requests.cpu.is_some() && model.shares_cores(at));
         let request = |limit: Option<f64>| {
             let (path, most) = (path("requests.cpu"), limit.unwrap_or(node).min(node));
             used.map(|used| Request { path, used, most })
@@ -102,7 +103,7 @@ pub(super) fn describe(today: &Loaded, best: &Loaded, demand: &Demand) -> Vec<Co
         service: service.name.clone(),
         instances: service.max_instances(),
         used: demand.cores[at] / f64::from(service.max_instances()),
-        request: both(&|it| it.model.requests(at).cpu),
+        request: both(&|it| it.model.services[at].requests.cpu),
         limit: both(&|it| stated(it, at, "cores")),
     };
     shared.map(container).collect()

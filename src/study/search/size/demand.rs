@@ -38,7 +38,9 @@ impl Demand {
             let nodes = node_cores(model, at).map_or(0.0, |node| cores / node);
             // With a quota, the utilization has only a part of the wait for cores.
             let used = match service.server.quota {
-                Some(_) if waits > 0.0 => cores / model.cpu_share(at) / service.cores(),
+                Some(_) if waits > 0.0 => {
+                    cores / model.services[at].server.cpu_share / service.cores()
+                }
                 _ => busy * (1.0 - waits) * instances,
             };
             demand.instances.push(used.max(nodes));
@@ -62,7 +64,9 @@ impl Demand {
                 Unit::Nodes => supply
                     .zones(model)
                     .iter()
-                    .map(|zone| demand.nodes[*zone] * model.node_size(*zone).cores.unwrap_or(1.0))
+                    .map(|zone| {
+                        demand.nodes[*zone] * model.zones[*zone].node_size.cores.unwrap_or(1.0)
+                    })
                     .sum(),
                 Unit::Instances
                     if used.limit.is_none()

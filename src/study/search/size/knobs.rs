@@ -249,7 +249,7 @@ pub(super) fn knobs(
     }
     for (at, zone) in loaded.model.zones.iter().enumerate() {
         let path = format!("zones.{}.nodes", zone.name);
-        let size = loaded.model.node_size(at);
+        let size = loaded.model.zones[at].node_size;
         let named = others
             .iter()
             .position(|one| one.path == path && size.is_limited());

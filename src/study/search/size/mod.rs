@@ -334,7 +334,7 @@ impl Sizing<'_> {
                 Some(f64::from(matches!(knob.kind, Kind::Instances(_))))
             });
             record.nodes = of_nodes(&|_| Some(1.0));
-            record.cores = of_nodes(&|zone| model.node_size(zone).cores);
+            record.cores = of_nodes(&|zone| model.zones[zone].node_size.cores);
             let is_free = |knob: &SizedKnob| has_nodes && matches!(knob.kind, Kind::Instances(_));
             record.cost = self.totals(best, |knob| knob.price.or(is_free(knob).then_some(0.0)));
             let found = self.tester.bench.loaded(&sets(self.knobs, best));

@@ -81,7 +81,7 @@ impl Search<'_> {
         };
         let cores = model
             .limited_nodes()
-            .filter_map(|it| model.node_size(it.0).cores);
+            .filter_map(|it| model.zones[it.0].node_size.cores);
         let cores: f64 = cores.sum();
         if self.demand.cores.iter().sum::<f64>() > cores {
             return Vec::new();

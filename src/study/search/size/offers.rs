@@ -147,12 +147,12 @@ impl Running<'_> {
             .zones
             .iter()
             .enumerate()
-            .filter(|(id, _)| model.node_size(*id).is_limited())
+            .filter(|(id, _)| model.zones[*id].node_size.is_limited())
         {
             let (path, nodes, size) = (
                 format!("zones.{}.nodes", zone.name),
                 zone.nodes.unwrap_or(1),
-                model.node_size(id),
+                model.zones[id].node_size,
             );
             let mut knob = SizedKnob::counting(path.clone(), Kind::Nodes(id), nodes);
             (knob.low, knob.high) = (nodes, MAX_NODES.max(nodes));
@@ -184,15 +184,17 @@ impl Running<'_> {
             if model.shares_cores(supply.service) {
                 // On shared nodes, it also needs the claim to these cores, and nodes that have them.
                 sets.extend(
-                    model
-                        .requests(supply.service)
+                    model.services[supply.service]
+                        .requests
                         .cpu
                         .map(|request| set("requests.cpu", cores / today * request)),
                 );
-                let small = supply
-                    .zones(model)
-                    .into_iter()
-                    .filter(|zone| model.node_size(*zone).cores.is_some_and(|own| own < cores));
+                let small = supply.zones(model).into_iter().filter(|zone| {
+                    model.zones[*zone]
+                        .node_size
+                        .cores
+                        .is_some_and(|own| own < cores)
+                });
                 sets.extend(small.map(|zone| {
                     Set::new(
                         format!("zones.{}.cores", model.zones[zone].name),

@@ -4,8 +4,8 @@ use super::Survive;
 use crate::record::bottleneck::{Bottleneck, Limit, Resource};
 use clock::Duration;
 use itertools::Itertools;
+use model::is_stateful;
 use model::{Model, Scheduling, ServiceId};
-use model::{is_stateful, stays_on_node};
 
 /// Instances that move to other nodes within this time are back when a loss is measured.
 pub(super) const QUICK_MOVE: Duration = Duration::from_secs(30);
@@ -70,7 +70,7 @@ impl Supply {
 
     pub(super) fn zones(self, model: &Model) -> Vec<usize> {
         let own = model.zones_of(self.service);
-        let is_own = |zone: &usize| own.contains(zone) && model.node_size(*zone).is_limited();
+        let is_own = |zone: &usize| own.contains(zone) && model.zones[*zone].node_size.is_limited();
         (0..model.zones.len()).filter(is_own).collect()
     }
 
@@ -114,7 +114,7 @@ impl Supply {
 }
 
 fn node_cores(model: &Model, zone: usize) -> f64 {
-    model.node_size(zone).cores.unwrap_or(1.0)
+    model.zones[zone].node_size.cores.unwrap_or(1.0)
 }
 
 fn left(all: f64, lost: f64) -> f64 {
@@ -128,12 +128,12 @@ fn most_lost(model: &Model, id: ServiceId, loss: Survive, passed: Duration) -> u
     }
     let moves = |zone: usize| {
         let (node, own) = (
-            model.node_size(zone),
+            model.zones[zone].node_size,
             model.services[id].lifecycle.reconciler.reschedule_after,
         );
         node.is_limited()
             && model.needs_room(id)
-            && !stays_on_node(model, id)
+            && !model.services[id].stays_on_node()
             && own.unwrap_or(node.reschedule_after) < passed
     };
     let places = model.places().swap_remove(id).into_iter();

@@ -69,7 +69,7 @@ impl Cost {
         for (id, zone) in model.zones.iter().enumerate() {
             if let Some(nodes) = zone.nodes {
                 let path = format!("zones.{}.nodes", zone.name);
-                cost.add(path, nodes.into()).price = model.node_size(id).price;
+                cost.add(path, nodes.into()).price = model.zones[id].node_size.price;
             }
         }
         cost

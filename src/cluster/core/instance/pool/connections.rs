@@ -56,12 +56,9 @@ pub(super) enum Taken {
 
 impl Connections {
     pub(super) fn new(model: &Model) -> Self {
-        let rules = (0..=model.services.len()).map(|it| {
-            model.services[it]
-                .server
-                .connection_rules
-                .unwrap_or_default()
-        });
+        let stated = model.services.iter().map(|it| it.server.connection_rules);
+        // The last server is for the pools that name none.
+        let rules = stated.chain([None]).map(Option::unwrap_or_default);
         Self {
             clients: Vec::new(),
             servers: rules

@@ -354,7 +354,7 @@ pub(super) fn more_nodes(site: &Site<'_>, zone: usize) -> Option<Lever> {
     let today = Amount::Count(
         model.zones[zone]
             .nodes
-            .filter(|_| model.node_size(zone).is_limited())?
+            .filter(|_| model.zones[zone].node_size.is_limited())?
             .into(),
     );
     let movable = Vec::from_iter(model.services.iter().enumerate().filter(|(id, service)| {

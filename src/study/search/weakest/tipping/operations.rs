@@ -86,7 +86,7 @@ fn drain(model: &Model) -> Option<Trigger> {
         .flatten()
         .copied()
         .unique()
-        .filter(|(zone, _)| model.node_size(*zone).is_limited());
+        .filter(|(zone, _)| model.zones[*zone].node_size.is_limited());
     let redundant = nodes
         .map(|node| (node, services_on(node)))
         .filter(|((zone, _), services)| {

@@ -7,7 +7,7 @@ use model::{DiscoveryPreset, FailoverAgent, Step, is_reconciled};
 
 /// A part of the world that no network fault reaches.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Outside {
+pub(crate) enum Outside {
     /// Kubernetes, autoscalers, deployments with their alerts, and the configuration centre.
     ControlPlane,
     /// The name servers.
@@ -22,7 +22,7 @@ pub enum Outside {
 
 impl Outside {
     /// In the order of the manual.
-    pub const ALL: [Self; 5] = [
+    pub(crate) const ALL: [Self; 5] = [
         Self::ControlPlane,
         Self::Dns,
         Self::SharedData,
@@ -31,7 +31,7 @@ impl Outside {
     ];
 
     /// Its name in the manual.
-    pub fn name(self) -> &'static str {
+    pub(crate) fn name(self) -> &'static str {
         match self {
             Self::ControlPlane => "the control plane",
             Self::Dns => "DNS",
@@ -42,7 +42,7 @@ impl Outside {
     }
 
     /// Whether it can tell others of instances of a service that are cut off. `is_split`: the rest of the service is not.
-    pub fn reveals(self, model: &Model, service: ServiceId, is_split: bool) -> bool {
+    pub(crate) fn reveals(self, model: &Model, service: ServiceId, is_split: bool) -> bool {
         match self {
             Self::ControlPlane => is_controlled(model, service),
             Self::Dns => has_name(model, service),
