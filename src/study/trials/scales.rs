@@ -137,17 +137,12 @@ fn self_time(steps: &[Step]) -> f64 {
     let time = |step: &Step| match step {
         Step::Compute(time) | Step::Wait(time) | Step::Pause(time) => time.mean_ns() / 1e9,
         Step::Hold { steps, .. } | Step::Try { steps, .. } => self_time(steps),
-        Step::If {
-            then, otherwise, ..
-        } => (self_time(then) + self_time(otherwise)) / 2.0,
-        Step::Per { step, .. } if matches!(**step, Step::Repeat { .. }) => {
-            self_time(std::slice::from_ref(step)) / 2.0
-        }
         Step::Repeat { times, steps } => f64::from(*times) * self_time(steps),
         Step::Choose(all) => {
             let weighted = all.iter().map(|(weight, steps)| weight * self_time(steps));
             weighted.sum::<f64>() / all.iter().map(|(weight, _)| weight).sum::<f64>()
         }
+        // Only a run shows the values of variables, so an `if` takes its slower branch, and `per` counts once.
         other => other.inner().into_iter().map(self_time).fold(0.0, f64::max),
     };
     steps.iter().map(time).sum()
@@ -360,6 +355,21 @@ fn noticing(discovery: &Discovery) -> f64 {
 
 #[cfg(test)]
 mod tests {
+    #[test]
+    fn the_slowest_job_takes_the_slower_branch_and_all_its_rounds() {
+        for (step, seconds) in [
+            ("{if: v, above: 1, then: [wait: 9s], else: [wait: 1s]}", 9.0),
+            ("{repeat: {times: 4, per: v, steps: [wait: 2s]}}", 8.0),
+        ] {
+            let model = crate::testing::model(&format!(
+                "variables: {{v: {{}}}}
+services: {{s: {{endpoints: {{e: [{step}]}}}}}}
+workloads: {{w: {{target: s.e, batch: {{size: 1}}}}}}"
+            ));
+            assert_eq!(super::slowest_job(&model), seconds, "{step}");
+        }
+    }
+
     #[test]
     fn searches_wait_for_the_whole_lease_of_patroni() {
         let model = crate::testing::model(
