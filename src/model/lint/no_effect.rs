@@ -217,14 +217,13 @@ fn own_times(steps: &[Step]) -> [f64; 2] {
         Step::Hold { steps, .. } | Step::Try { steps, .. } => own_times(steps),
         Step::If {
             then, otherwise, ..
-        } => sum(own_times(then), own_times(otherwise)).map(|time| time / 2.0),
-        Step::Per { step, .. } => {
-            let share = if matches!(**step, Step::Repeat { .. }) {
-                0.5
-            } else {
-                1.0
-            };
-            own_times(std::slice::from_ref(step)).map(|time| time * share)
+        } => {
+            let [then, otherwise] = [own_times(then), own_times(otherwise)];
+            [then[0].max(otherwise[0]), then[1].min(otherwise[1])]
+        }
+        // The variable may have any value.
+        Step::Per { step, .. } if own_times(std::slice::from_ref(step))[0] > 0.0 => {
+            [f64::INFINITY, 0.0]
         }
         Step::Repeat { times, steps } => own_times(steps).map(|time| time * f64::from(*times)),
         Step::Choose(ways) => {

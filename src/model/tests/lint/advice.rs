@@ -189,3 +189,24 @@ workloads: {{users: {{target: shop.buy, policy: p, arrivals: {{poisson: {{rate: 
         );
     }
 }
+
+#[test]
+fn a_slow_fault_is_not_called_harmless_if_a_variable_decides_about_the_work() {
+    let warnings = |step: &str| {
+        let text = format!(
+            "variables: {{v: {{start: 1000}}}}
+services: {{s: {{workers: 9, endpoints: {{e: [{step}]}}}}}}
+workloads: {{w: {{target: s.e, batch: {{size: 1}}}}}}
+faults: [{{at: 1s, slow: {{service: s, factor: 2}}}}]"
+        );
+        let loaded = read(&text, "model.yaml", &(), &[]).unwrap();
+        let all = lint(&loaded);
+        all.iter().filter(|it| it.key() == "faults.0.slow").count()
+    };
+    assert_eq!(warnings("wait: 100ms, compute: 1ms"), 1);
+    assert_eq!(warnings("wait: 100ms, {compute: 1ms, per: v}"), 0);
+    assert_eq!(
+        warnings("{if: v, above: 1, then: [compute: 1ms], else: [wait: 1s]}"),
+        0
+    );
+}
