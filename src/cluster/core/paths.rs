@@ -1,7 +1,7 @@
 //! The one place that decides which event loop and which shortcuts a model may use.
 //!
 //! [`fast`](super::fast) and [`compact`](super::compact) leave out what most models lack. So every type of the model on
-//! the path of a request is taken apart here without `..`: a new field or variant does not compile before it has a
+//! the path of a request is taken apart here without `..`: a new field does not compile before it has a
 //! line here. `_` says that all paths treat it alike, as they share the code for it. [`policy::Shortcut`] does the same
 //! for the settings of layers.
 
@@ -343,13 +343,6 @@ fn of_service(model: &Model, number: usize) -> Path {
     {
         return Path::General;
     }
-    let is_compact = |endpoint| {
-        let steps = model.steps(Target {
-            service: number,
-            endpoint,
-        });
-        matches!(steps.first(), Some(Step::Compute(_))) && are_compact(model, steps)
-    };
     compact_if(
         picks_among_all(balancing)
             && *discovery == model::Discovery::Static
@@ -358,8 +351,8 @@ fn of_service(model: &Model, number: usize) -> Path {
             && periodic.is_empty()
             && !passes_on_failures
             && queue_capacity.is_none()
-            && pools.is_empty()
-            && (0..endpoints.len()).all(is_compact),
+            && pools.iter().all(is_compact_pool)
+            && endpoints.iter().all(|it| is_compact_endpoint(model, it)),
     )
 }
 
@@ -413,8 +406,30 @@ fn never_changes(lifecycle: &model::Lifecycle) -> bool {
     startup_steps.is_none() && warm_up.is_none() && liveness.is_none()
 }
 
-fn are_compact(model: &Model, steps: &[Step]) -> bool {
-    !Step::any(steps, &|step| of_step(model, step) != Path::Compact)
+fn is_compact_endpoint(model: &Model, endpoint: &model::Endpoint) -> bool {
+    let model::Endpoint {
+        name: _,
+        steps,
+        kind: _,
+    } = endpoint;
+    matches!(steps.first(), Some(Step::Compute(_)))
+        && !Step::any(steps, &|step| of_step(model, step) != Path::Compact)
+}
+
+/// The compact form has no pools. The fast path leaves them to the general code, whatever their settings.
+fn is_compact_pool(pool: &model::Pool) -> bool {
+    let model::Pool {
+        name: _,
+        size: _,
+        max_wait: _,
+        order: _,
+        is_shared: _,
+        to: _,
+        min_size: _,
+        idle_timeout: _,
+        held_per: _,
+    } = pool;
+    false
 }
 
 /// The fastest path that a step allows to its service, apart from the steps within it.
@@ -431,31 +446,30 @@ fn of_step(model: &Model, step: &Step) -> Path {
         _ if step.is_special_hold() => Path::General,
         // The fast path shares the code for these, or leaves them to the general one, whatever their settings.
         Step::Wait(_)
-        | Step::Parallel { .. }
-        | Step::Repeat { .. }
-        | Step::Hold { .. }
-        | Step::Fail(..)
-        | Step::Read { .. }
-        | Step::Write { .. }
+        | Step::Parallel {
+            branches: _,
+            require: _,
+        }
+        | Step::Repeat { times: _, steps: _ }
+        | Step::Hold {
+            pool: _,
+            usage: _,
+            steps: _,
+            connect: _,
+        }
+        | Step::Fail(_, _)
+        | Step::Read { table: _, fresh: _ }
+        | Step::Write {
+            table: _,
+            if_unchanged: _,
+            once: _,
+        }
         | Step::Replicate(_)
         | Step::Transaction(_)
         | Step::Publish(_)
         | Step::Cache(_) => Path::Fast,
-        // What these do stays at their instance, or reaches others as a failure, a cancellation or a crash.
-        Step::Call {
-            instance: Some(_), ..
-        }
-        | Step::Pause(_)
-        | Step::Try { .. }
-        | Step::If { .. }
-        | Step::Per { .. }
-        | Step::Crash(_)
-        | Step::Allocate(_)
-        | Step::Leak(_)
-        | Step::Invalidate { .. }
-        | Step::Increase(..)
-        | Step::Decrease(..)
-        | Step::Reset(_) => Path::General,
+        // The fast path does not know any other step, so a new one is safe.
+        _ => Path::General,
     }
 }
 

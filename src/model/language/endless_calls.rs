@@ -229,12 +229,6 @@ fn of_step(step: &Step, inner: &[Course], model: &Model, ends: &Ends) -> Termina
         Step::Compute(_)
         | Step::Wait(_)
         | Step::Pause(_)
-        | Step::Allocate(_)
-        | Step::Leak(_)
-        | Step::Invalidate { .. }
-        | Step::Increase(..)
-        | Step::Decrease(..)
-        | Step::Reset(_)
         | Step::Read { .. }
         | Step::Replicate(_)
         | Step::Repeat { times: 0, .. } => Termination::SUCCEEDS,
@@ -317,6 +311,10 @@ fn of_step(step: &Step, inner: &[Course], model: &Model, ends: &Ends) -> Termina
                 succeeds: parts.all(|part| ends.of(part.work).succeeds),
                 fails: true,
             }
+        }
+        _ => {
+            debug_assert!(step.is_bookkeeping(), "how does {step:?} end?");
+            Termination::SUCCEEDS
         }
     }
 }

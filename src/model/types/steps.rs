@@ -226,6 +226,19 @@ impl Step {
         )
     }
 
+    /// Whether it only changes some state: it takes no time, calls nothing, and does not fail the handler.
+    pub fn is_bookkeeping(&self) -> bool {
+        matches!(
+            self,
+            Self::Allocate(_)
+                | Self::Leak(_)
+                | Self::Invalidate { .. }
+                | Self::Increase(..)
+                | Self::Decrease(..)
+                | Self::Reset(_)
+        )
+    }
+
     /// Whether it is a `hold` that does more than take one open connection and return it.
     pub fn is_special_hold(&self) -> bool {
         matches!(self, Self::Hold { usage, connect, .. } if *usage != HoldUsage::default() || connect.is_some())

@@ -190,6 +190,7 @@ fn filling(model: &Model) -> Option<f64> {
 /// Whether a step can leave a state behind, or depends on one or on the clock, so that later requests fare differently.
 fn may_change_later_requests(step: &Step) -> bool {
     step.is_special_hold()
+        || step.is_bookkeeping()
         || matches!(
             step,
             Step::Call {
@@ -200,12 +201,6 @@ fn may_change_later_requests(step: &Step) -> bool {
                 | Step::If { .. }
                 | Step::Per { .. }
                 | Step::Crash(_)
-                | Step::Allocate(_)
-                | Step::Leak(_)
-                | Step::Invalidate { .. }
-                | Step::Increase(..)
-                | Step::Decrease(..)
-                | Step::Reset(_)
         )
 }
 

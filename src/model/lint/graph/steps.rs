@@ -79,12 +79,7 @@ impl Graph<'_> {
                 Op::Hold { pool: *pool, ops }
             }
             Step::Fail(ratio, _) | Step::Crash(ratio) => Op::Fail(*ratio),
-            Step::Allocate(_)
-            | Step::Leak(_)
-            | Step::Invalidate { .. }
-            | Step::Increase(..)
-            | Step::Decrease(..)
-            | Step::Reset(_) => Op::Fail(0.0),
+
             Step::Transaction(transaction) => self.transaction(transaction),
             // The time of a log is not known here, and conflicts are rare.
             Step::Read { .. } | Step::Write { .. } | Step::Replicate(_) => Op::Fail(0.0),
@@ -102,6 +97,10 @@ impl Graph<'_> {
                 };
                 let miss = self.ops(&cache.miss);
                 Op::Choose(vec![(hits, Vec::new()), (1.0 - hits, miss)])
+            }
+            _ => {
+                debug_assert!(step.is_bookkeeping(), "what does {step:?} cost?");
+                Op::Fail(0.0)
             }
         }
     }
