@@ -63,7 +63,7 @@ request! {
         #[range(limits::REPLICATIONS_FOR_INTERVAL)]
         max_replications: Option<u32>,
         /// Correction for multiple comparisons; keeps the overall error rate at 5 %.
-        #[arg(value_parser = corrections(), default_value = Correction::default().name())]
+        #[arg(value_parser = corrections(), default_value = "holm")]
         correction: Correction,
         /// Stop after this time, such as `30s`, and show the results so far.
         #[arg(value_name = "TIME")]
@@ -88,8 +88,8 @@ request! {
 fn corrections() -> impl clap::builder::TypedValueParser<Value = Correction> {
     use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
     PossibleValuesParser::new([
-        PossibleValue::new(Correction::Holm.name()).help("Holm's step-down procedure"),
-        PossibleValue::new(Correction::Bonferroni.name())
+        PossibleValue::new("holm").help("Holm's step-down procedure"),
+        PossibleValue::new("bonferroni")
             .help("Bonferroni: finds fewer differences, but always agrees with the intervals"),
     ])
     .map(|name| match &*name {

@@ -74,6 +74,8 @@ pub(super) struct Existing {
     peers: OrderedMap<(u32, u32), PeersId>,
     /// Also by policy; 0 is none.
     channels: OrderedMap<(u32, u32, u32), ChannelId>,
+    /// By edge: the places in the bulkheads of the model's own policies.
+    written_places: BTreeMap<u32, u64>,
 }
 
 impl Core {
@@ -183,13 +185,13 @@ impl Core {
                 }
                 existing.channels.insert(key, first);
                 let places = self.channels[first].pipeline.bulkhead_places();
-                let all = &mut self.edges[edge as usize].bulkhead_places;
+                let written = existing.written_places.entry(edge).or_default();
                 // The policy of a revision replaces one of the model's.
-                *all = if policy < Some(model.policies.len()) {
-                    all.saturating_add(places)
-                } else {
-                    places.max(*all)
-                };
+                if policy < Some(model.policies.len()) {
+                    *written = written.saturating_add(places);
+                }
+                let all = &mut self.edges[edge as usize].bulkhead_places;
+                *all = places.max(*written).max(*all);
                 first
             }
         };
