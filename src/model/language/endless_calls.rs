@@ -343,7 +343,7 @@ fn of_calls(calls: &[(Target, Option<PolicyId>)], model: &Model, ends: &Ends) ->
         _ => None,
     });
     let instead = match fallback {
-        Some(fallback) if *fallback == FallbackConfig::default() => {
+        Some(fallback) if fallback.on == FallbackConfig::default().on => {
             of_calls(fallbacks, model, ends)
         }
         Some(_) => Termination::SUCCEEDS,

@@ -46,7 +46,7 @@ fn hold_from_first_to_last(steps: &mut Vec<Step>, pool: usize) {
         let held = one_hold(steps.drain(first..=last).collect(), pool);
         steps.insert(first, held);
     } else {
-        for steps in lists_within(&mut steps[first]) {
+        for steps in steps[first].inner_mut() {
             hold_from_first_to_last(steps, pool);
         }
     }
@@ -64,7 +64,7 @@ fn one_hold(mut steps: Vec<Step>, pool: usize) -> Step {
 
 fn remove_holds(steps: &mut Vec<Step>, id: usize) {
     for mut step in std::mem::take(steps) {
-        for inner in lists_within(&mut step) {
+        for inner in step.inner_mut() {
             remove_holds(inner, id);
         }
         match step {
@@ -73,29 +73,5 @@ fn remove_holds(steps: &mut Vec<Step>, id: usize) {
             } if pool == id => steps.extend(inner),
             other => steps.push(other),
         }
-    }
-}
-
-fn lists_within(step: &mut Step) -> Vec<&mut Vec<Step>> {
-    match step {
-        Step::Parallel { branches, .. } => branches.iter_mut().collect(),
-        Step::Choose(alternatives) => alternatives.iter_mut().map(|(_, steps)| steps).collect(),
-        Step::Repeat { steps, .. } => vec![steps],
-        Step::Cache(cache) => vec![&mut cache.miss],
-        Step::Hold {
-            steps,
-            connect: more,
-            ..
-        }
-        | Step::Try {
-            steps,
-            fallback: more,
-            ..
-        } => [steps].into_iter().chain(more).collect(),
-        Step::If {
-            then, otherwise, ..
-        } => vec![then, otherwise],
-        Step::Per { step, .. } => lists_within(step),
-        _ => Vec::new(),
     }
 }

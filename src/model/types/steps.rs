@@ -202,6 +202,34 @@ impl Step {
         }
     }
 
+    /// The same lists, to change them. For `per`, they are those of its step.
+    pub fn inner_mut(&mut self) -> Vec<&mut Vec<Step>> {
+        match self {
+            Self::Parallel { branches, .. } => branches.iter_mut().collect(),
+            Self::Choose(alternatives) => alternatives.iter_mut().map(|(_, steps)| steps).collect(),
+            Self::Repeat { steps, .. } => vec![steps],
+            Self::Cache(cache) => vec![&mut cache.miss],
+            Self::Hold {
+                steps,
+                connect: more,
+                ..
+            }
+            | Self::Try {
+                steps,
+                fallback: more,
+                ..
+            } => [steps].into_iter().chain(more).collect(),
+            Self::If {
+                then, otherwise, ..
+            } => vec![then, otherwise],
+            Self::Per { step, .. } => step.inner_mut(),
+            other => {
+                debug_assert!(other.inner().is_empty());
+                Vec::new()
+            }
+        }
+    }
+
     /// Visits these steps and those within them, in the order of the file.
     pub fn walk<'s>(steps: &'s [Step], visit: &mut impl FnMut(&'s Step)) {
         for step in steps {

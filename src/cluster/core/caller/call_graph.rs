@@ -75,7 +75,7 @@ pub(super) struct Existing {
     /// Also by policy; 0 is none.
     channels: OrderedMap<(u32, u32, u32), ChannelId>,
     /// By edge: the places in the bulkheads of the model's own policies.
-    written_places: BTreeMap<u32, u64>,
+    written_places: BTreeMap<u32, u32>,
 }
 
 impl Core {

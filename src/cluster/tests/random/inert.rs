@@ -71,30 +71,19 @@ fn made_plain(mut model: Model) -> Model {
 
 fn without_transactions(steps: &mut Vec<Step>) {
     steps.retain(|step| !matches!(step, Step::Transaction(_) | Step::Publish(_)));
-    for step in steps {
-        match step {
-            Step::Parallel { branches, .. } => branches.iter_mut().for_each(without_transactions),
-            Step::Choose(ways) => ways
-                .iter_mut()
-                .for_each(|(_, way)| without_transactions(way)),
-            Step::Repeat { steps, .. } | Step::Hold { steps, .. } => without_transactions(steps),
-            Step::Cache(cache) => without_transactions(&mut cache.miss),
-            _ => {}
-        }
-    }
+    steps
+        .iter_mut()
+        .flat_map(Step::inner_mut)
+        .for_each(without_transactions);
 }
 
 fn guard(steps: &mut [Step], bare: PolicyId) {
     for step in steps {
-        match step {
-            Step::Call { policy, .. } => {
-                policy.get_or_insert(bare);
-            }
-            Step::Parallel { branches, .. } => branches.iter_mut().for_each(|b| guard(b, bare)),
-            Step::Choose(ways) => ways.iter_mut().for_each(|(_, way)| guard(way, bare)),
-            Step::Repeat { steps, .. } | Step::Hold { steps, .. } => guard(steps, bare),
-            Step::Cache(cache) => guard(&mut cache.miss, bare),
-            _ => assert!(step.inner().is_empty()),
+        if let Step::Call { policy, .. } = step {
+            policy.get_or_insert(bare);
+        }
+        for inner in step.inner_mut() {
+            guard(inner, bare);
         }
     }
 }
