@@ -317,15 +317,11 @@ facts! {
     fn replica_read(store: usize, behind: Option<Duration>);
     /// A fact about what callers know of the instances of a service.
     fn discovery(service: usize, fact: DiscoveryFact);
-    /// An instance of a service runs this version with this configuration from now on (0: the model's own).
-    fn revision_changed(service: usize, version: u32, config: u32);
     /// As [`Self::instance_up`], with the number of the instance in its service; only for those in
     /// [`crate::ServiceCounters::by_instance`]. At the start of a run, the first ones are ready.
     fn metered_instance_up(service: usize, instance: u32, up: bool);
     /// A handler has looked up a key in a cache.
     fn looked_up(service: usize, hit: bool);
-    /// A configuration is the newest from now on.
-    fn config_pushed(config: u32);
     /// A request of a workload has failed for this reason: see [`crate::World::chains`]. Reported once for
     /// each, just before its [`Self::call_ended`].
     fn request_failed(edge: EdgeId, started: Instant, outcome: Outcome, chain: ChainId);

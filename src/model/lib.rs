@@ -25,7 +25,7 @@ pub use language::experiment::{
     Axis, Comparison, Constraint, Experiment, Replications, Sampling, StatedDesign, Until,
     experiment_schema, load_experiment, read_experiment,
 };
-pub use language::file::{load, load_with, read, read_with};
+pub use language::file::{load, read, read_with};
 pub use language::load_level::{LoadLevel, unscaled};
 pub use language::policies::effective::{effective_layers, layers_in};
 pub use language::policies::element::CANCELS;

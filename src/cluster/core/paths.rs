@@ -14,7 +14,7 @@ use engine::TimerClass;
 use model::Step;
 use model::{
     Distribution, FaultKind, Link, Model, Network, Policy, PolicyId, Scheduling, Service, Source,
-    Target, Threading, Workload,
+    Threading, Workload,
 };
 use policy::config::{BalancerConfig, Discipline};
 use policy::{Pipeline, Shortcut};

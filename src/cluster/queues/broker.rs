@@ -103,7 +103,7 @@ impl Queues {
             host.due_timer = Some((due, due_timer));
         }
         for violation in found {
-            let name = &self.queues[queue as usize].name;
+            let name = &self.queues[queue as usize].settings.name;
             let what = format!("queue {name}: {violation}");
             core.report_violation(CHECKER, what);
         }
@@ -162,7 +162,9 @@ impl Queues {
                 self.ledger.retain(message);
                 let hosted = &self.queues[number];
                 match hosted.brokers[broker as usize].instance {
-                    _ if hosted.polls => self.clients[consumer.0 as usize].receive(delivery),
+                    _ if hosted.settings.polls => {
+                        self.clients[consumer.0 as usize].receive(delivery)
+                    }
                     Some(at) => {
                         self.send(core, at, consumer.0.into(), queue, Body::Deliver(delivery));
                     }
@@ -179,7 +181,7 @@ impl Queues {
                 group: Group(group),
                 ..
             } => {
-                let expires = published + self.queues[number].expire_after;
+                let expires = published + self.queues[number].settings.expire_after;
                 let fact = match end {
                     End::Acknowledged => MessageFact::Acknowledged,
                     End::Dead => MessageFact::DeadLettered,

@@ -176,7 +176,7 @@ impl Queues {
             host.checker.consumed(receipt);
         }
         match host.instance {
-            _ if hosted.polls => self.polled_message_done(core, consumer, receipt, done),
+            _ if hosted.settings.polls => self.polled_message_done(core, consumer, receipt, done),
             None => self.acknowledge_or_reject(core, queue, broker, receipt, done),
             Some(at) => {
                 let body = Body::Acknowledge {

@@ -74,7 +74,7 @@ impl Queues {
     /// Fills the batch of a consumer. Returns when to try again if that stays empty, and no message is appended.
     pub(super) fn take_batch(&mut self, core: &mut Core, id: u32) -> Instant {
         let queue = self.clients[id as usize].queue;
-        if let Some(interval) = self.queues[queue as usize].poll_every {
+        if let Some(interval) = self.queues[queue as usize].settings.poll_every {
             return self.take_periodically(core, id, interval);
         }
         let has_batch = self.read_fetched(core, id);
@@ -117,7 +117,7 @@ impl Queues {
         let Client {
             queue, batch_limit, ..
         } = self.clients[id as usize];
-        let most = batch_limit.min(self.queues[queue as usize].prefetch);
+        let most = batch_limit.min(self.queues[queue as usize].settings.prefetch);
         let (now, mut room) = (core.now, most);
         while let Some(&next) = self.clients[id as usize].fetcher.fetched.front()
             && next.arrives <= now

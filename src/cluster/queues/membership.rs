@@ -18,7 +18,8 @@ impl Queues {
         let mut phases = Keyed::new(hosted.phase_key);
         let first = self.clients.len() as u32;
         for (group, (coordinator, _)) in (0..).zip(&mut hosted.coordinators) {
-            let next_commit = Instant::ZERO + hosted.commit_interval.mul_f64(phases.unit());
+            let next_commit =
+                Instant::ZERO + hosted.settings.commit_interval.mul_f64(phases.unit());
             let (shared_phase, mut members) = (phases.unit(), Vec::new());
             // The first consumers of all instances come first, so that few partitions are spread over the instances.
             for _ in 0..poll_loop.concurrency.unwrap_or(1) {
@@ -85,7 +86,7 @@ impl Queues {
                 }
                 GroupEvent::Rebalanced(client) => {
                     self.clients[client as usize].next_commit =
-                        now + self.queues[queue as usize].commit_interval;
+                        now + self.queues[queue as usize].settings.commit_interval;
                 }
             }
         }
@@ -126,7 +127,7 @@ impl Queues {
     /// Looks at whom the consumers of a queue reach: all, or those in one instance.
     pub(super) fn review_clients(&mut self, core: &mut Core, queue: u32, only: Option<SlotId>) {
         let hosted = &mut self.queues[queue as usize];
-        if !hosted.polls {
+        if !hosted.settings.polls {
             return;
         }
         let (brokers, session) = (hosted.live_brokers(core), hosted.settings.heartbeat_timeout);
@@ -177,7 +178,7 @@ impl Queues {
         };
         let has_committed =
             |id: u32| self.clients[id as usize].is_idle() && self.is_commit_due(now, id);
-        let behind = (0..hosted.partitions)
+        let behind = (0..hosted.settings.partitions)
             .filter(|&partition| !coordinator.reader(partition).is_some_and(has_committed));
         behind
             .map(|partition| hosted.uncommitted(group, partition))

@@ -382,13 +382,17 @@ impl Queues {
         for hosted in &self.queues {
             for host in &hosted.brokers {
                 let found = host.checker.compare(host.machine.open());
-                errors.extend(found.iter().map(|v| format!("queue {}: {v}", hosted.name)));
+                errors.extend(
+                    found
+                        .iter()
+                        .map(|v| format!("queue {}: {v}", hosted.settings.name)),
+                );
                 for (place, _) in host.machine.open() {
                     let message = host.machine.message(place);
                     if message.is_none_or(|m| self.ledger.get(m).is_none()) {
                         errors.push(format!(
                             "queue {}: the message at {place:?} is unknown",
-                            hosted.name
+                            hosted.settings.name
                         ));
                     }
                 }

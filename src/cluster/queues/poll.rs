@@ -138,7 +138,11 @@ impl Queues {
             return self.close(core, id);
         }
         let hosted = &self.queues[queue as usize];
-        let (now, interval, timeout) = (core.now, hosted.commit_interval, hosted.ack_timeout);
+        let (now, interval, timeout) = (
+            core.now,
+            hosted.settings.commit_interval,
+            hosted.settings.ack_timeout,
+        );
         if self.is_commit_due(now, id) {
             self.clients[id as usize].next_commit = now + interval;
             self.commit(core, id);
@@ -267,7 +271,10 @@ impl Queues {
     /// Whether a consumer commits if it polls now. Periodic commits pause during a rebalance.
     pub(super) fn is_commit_due(&self, now: Instant, id: u32) -> bool {
         let client = &self.clients[id as usize];
-        let is_periodic = !self.queues[client.queue as usize].commit_interval.is_zero();
+        let is_periodic = !self.queues[client.queue as usize]
+            .settings
+            .commit_interval
+            .is_zero();
         client.next_commit <= now
             && client.is_connected
             && (!is_periodic || self.coordinator(id).is_settled(id))
@@ -277,7 +284,7 @@ impl Queues {
     pub(super) fn commit_while_idle(&mut self, core: &mut Core, id: u32) {
         if self.clients[id as usize].is_idle() && self.is_commit_due(core.now, id) {
             let client = &mut self.clients[id as usize];
-            let interval = self.queues[client.queue as usize].commit_interval;
+            let interval = self.queues[client.queue as usize].settings.commit_interval;
             client.next_commit = next_tick(client.next_commit, interval, core.now);
             self.commit(core, id);
         }

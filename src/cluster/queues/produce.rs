@@ -47,11 +47,11 @@ impl ProducerState {
         origin: Origin,
         is_available: impl Fn(u32) -> bool,
     ) -> u32 {
-        if hosted.is_fair || partitioner == Partitioner::Key && origin.key != NO_KEY {
+        if hosted.settings.is_fair || partitioner == Partitioner::Key && origin.key != NO_KEY {
             return hosted.partition_of(key, origin);
         }
         if partitioner == Partitioner::RoundRobin {
-            return (self.next % u64::from(hosted.partitions)) as u32;
+            return (self.next % u64::from(hosted.settings.partitions)) as u32;
         }
         if self.sticky.1 == 0 {
             self.sticky = (
@@ -72,7 +72,7 @@ impl Queues {
         let message = self
             .ledger
             .insert(queue, core.now, key, origin, hosted.is_poison(key));
-        let producer = hosted.producer;
+        let producer = hosted.settings.producer;
         if !producer.wait {
             self.ledger.promise(message);
         }
@@ -156,7 +156,7 @@ impl Queues {
         };
         let (queue, instance, message) = (sending.queue, sending.instance, sending.message);
         let hosted = &self.queues[queue as usize];
-        let producer = hosted.producer;
+        let producer = hosted.settings.producer;
         let producing = self.producers.get(&(instance, queue));
         let floor = producing.and_then(|p| p.waiting.first_key_value());
         let publish = Publish {

@@ -140,7 +140,7 @@ impl Queues {
             }
             (MessageWait::EarlierDelivery, _, first) => (Detail::Partition, first),
             // A consumer that polls handles the messages of a partition one after the other, and acknowledges all together.
-            (_, _, first) if self.queues[queue as usize].polls => {
+            (_, _, first) if self.queues[queue as usize].settings.polls => {
                 (Detail::Partition, first.or(of_group.clone().nth(drawn)))
             }
             _ => (Detail::Acknowledgement, None),

@@ -136,7 +136,7 @@ impl Queues {
 
     /// Replicas keep what is being written, and consumers that poll keep their positions.
     pub(super) fn broker_down(&mut self, core: &mut Core, queue: u32, broker: u32) {
-        let polls = self.queues[queue as usize].polls;
+        let polls = self.queues[queue as usize].settings.polls;
         let host = self.host_mut(queue, broker);
         host.is_up = false;
         let due = host.due_timer.take().map(|(_, timer)| timer);
@@ -153,7 +153,7 @@ impl Queues {
     }
 
     pub(super) fn broker_up(&mut self, core: &mut Core, queue: u32, broker: u32) {
-        let (now, polls) = (core.now, self.queues[queue as usize].polls);
+        let (now, polls) = (core.now, self.queues[queue as usize].settings.polls);
         let consumers = (!polls).then(|| self.accept_connections(core, (queue, broker)));
         let host = self.host_mut(queue, broker);
         host.is_up = true;

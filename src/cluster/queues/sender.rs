@@ -249,8 +249,10 @@ impl Queues {
             ..
         } = *sender;
         let hosted = &self.queues[queue as usize];
-        let (timeout, is_acknowledged) =
-            (hosted.producer.timeout, hosted.settings.acks != Acks::None);
+        let (timeout, is_acknowledged) = (
+            hosted.settings.producer.timeout,
+            hosted.settings.acks != Acks::None,
+        );
         let oldest = sender.sent().chain(sender.heads());
         let floor = oldest
             .map(|batch| batch.records[0].sequence)
@@ -361,7 +363,7 @@ impl Queues {
         self.senders[id as usize].back_off(core.now);
         for batch in request.batches {
             let sender = &mut self.senders[id as usize];
-            if batch.attempts > self.queues[sender.queue as usize].producer.retries {
+            if batch.attempts > self.queues[sender.queue as usize].settings.producer.retries {
                 self.end_batch(core, &batch, outcome);
             } else {
                 let unsent = sender.unsent.entry(batch.partition).or_default();

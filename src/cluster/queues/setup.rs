@@ -32,23 +32,13 @@ const MIN_REDELIVERY: Duration = Duration::from_millis(1);
 /// A queue.
 #[derive(Debug)]
 pub(super) struct HostedQueue {
-    pub(super) name: String,
-    pub(super) producer: model::Producer,
-    pub(super) partitions: u32,
     /// The workloads that can reach it, in order.
     pub(super) publishers: Vec<usize>,
-    /// If so, each broker has a partition for each tenant instead of `partitions`, and reads them in turn.
-    pub(super) is_fair: bool,
     /// Partition p belongs to broker p modulo their number.
     pub(super) brokers: Vec<BrokerHost>,
     pub(super) groups: Vec<ConsumerGroup>,
     pub(super) dead_letter: Option<u32>,
-    pub(super) expire_after: Duration,
-    pub(super) polls: bool,
-    pub(super) prefetch: u32,
-    pub(super) ack_timeout: Duration,
-    pub(super) commit_interval: Duration,
-    pub(super) poll_every: Option<Duration>,
+    /// With `is_fair`, each broker has a partition for each tenant instead of `partitions`, and reads them in turn.
     pub(super) settings: MessageQueue,
     /// The number of messages in a producer's full batch.
     pub(super) batch_size: usize,
@@ -66,7 +56,6 @@ pub(super) struct HostedQueue {
     pub(super) truncated: u64,
     /// The shortest time from a delivery to the answer that it has failed.
     pub(super) min_failure: Duration,
-    poison: f64,
 
     force: Sampler,
     /// The number of forced writes so far, each of which has its own draws.
@@ -187,21 +176,11 @@ impl HostedQueue {
             deduplicator: Deduplicator::new(queue.deduplicate_for),
         });
         Self {
-            name: queue.name.clone(),
-            producer: queue.producer,
-            partitions: queue.partitions,
             publishers,
-            is_fair: queue.is_fair,
             brokers: brokers.collect(),
             groups: groups.collect(),
             dead_letter: queue.dead_letter.map(|q| q as u32),
-            expire_after: queue.expire_after,
             min_failure: min_failure(queue),
-            polls: queue.polls,
-            prefetch: queue.prefetch,
-            ack_timeout: queue.ack_timeout,
-            commit_interval: queue.commit_interval,
-            poll_every: queue.poll_every,
             batch_size: settings.batching.map_or(1, |batching| {
                 settings
                     .messages_in(batching.batch_size)
@@ -219,7 +198,6 @@ impl HostedQueue {
             clients: 0..0,
             phase_key: stream_key(seed, replication, &queue.name, "phases"),
             truncated: 0,
-            poison: queue.poison,
 
             force: sampler::lower(&queue.force),
             forces: 0,
@@ -241,8 +219,8 @@ impl HostedQueue {
             NO_KEY => key ^ PARTITION,
             own => mix(u64::from(own) + 1),
         };
-        let partition = Keyed::new(bits).below(self.partitions);
-        if !self.is_fair {
+        let partition = Keyed::new(bits).below(self.settings.partitions);
+        if !self.settings.is_fair {
             return partition;
         }
         // The workloads, then work for none of them, then the keys.
@@ -259,8 +237,8 @@ impl HostedQueue {
 
     /// A random partition at a broker that is available, if there is one.
     pub(super) fn available_partition(&self, key: u64, is_available: impl Fn(u32) -> bool) -> u32 {
-        let drawn = Keyed::new(key ^ PARTITION).below(self.partitions);
-        let mut in_turn = (drawn..self.partitions).chain(0..drawn);
+        let drawn = Keyed::new(key ^ PARTITION).below(self.settings.partitions);
+        let mut in_turn = (drawn..self.settings.partitions).chain(0..drawn);
         in_turn
             .find(|&partition| is_available(self.broker_of(partition)))
             .unwrap_or(drawn)
@@ -287,7 +265,7 @@ impl HostedQueue {
     }
 
     pub(super) fn is_poison(&self, key: u64) -> bool {
-        self.poison > 0.0 && Keyed::new(key ^ POISON).unit() < self.poison
+        self.settings.poison > 0.0 && Keyed::new(key ^ POISON).unit() < self.settings.poison
     }
 
     /// The duration of the next forced write.

@@ -17,17 +17,8 @@ use std::path::Path;
 /// # Errors
 /// All mistakes of the file and of the sets, or why the file cannot be read.
 pub fn load(path: &Path, sets: &[Set]) -> Result<Loaded, Report> {
-    load_with(path, sets, &Registry::new())
-}
-
-/// [`load`], for models that name policies of other crates.
-///
-/// # Errors
-/// All mistakes of the file and of the sets, or why the file cannot be read.
-pub fn load_with(path: &Path, sets: &[Set], registry: &Registry) -> Result<Loaded, Report> {
     let name = path.display().to_string();
-    let text = read_file(path)?;
-    read_with(&text, &name, &Folder::containing(path), sets, registry)
+    read(&read_file(path)?, &name, &Folder::containing(path), sets)
 }
 
 /// Reads a model from its text; `name` is the file's, for messages and for a model without a name.

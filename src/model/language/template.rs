@@ -83,7 +83,7 @@ impl Template {
         &self.text
     }
 
-    /// The model with these sets; the same as from [`load_with`](crate::load_with).
+    /// The model with these sets; the same as from [`load`](crate::load).
     ///
     /// # Errors
     /// All errors of the file and of the sets.
@@ -217,7 +217,7 @@ workloads: {users: {target: s.e, arrivals: {trace: {file: times.csv, column: 1, 
         let registry = Registry::new();
         let template = Template::load(&path, &registry).unwrap();
         let sets = [&[][..], &[Set::new("services.s.workers", "5")]];
-        let expected = sets.map(|sets| crate::load_with(&path, sets, &registry).unwrap().model);
+        let expected = sets.map(|sets| crate::load(&path, sets).unwrap().model);
         assert_eq!(sets.map(|sets| template.with(sets).unwrap()), expected);
         // Later changes of the files have no effect.
         fs::remove_file(dir.path().join("times.csv")).unwrap();

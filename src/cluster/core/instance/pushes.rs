@@ -159,14 +159,13 @@ impl Core {
         {
             push.reached[id.index()].get_or_insert(self.pushes.serial + 1);
         }
-        self.publish_config(self.pushes.planned()[number].config);
+        self.publish_config();
     }
 
     /// Removes the values of a push.
     pub(crate) fn revert_push(&mut self, push: usize) {
         self.pushes.made[push].is_reverted = true;
-        let last_change = self.pushes.changes_without(None).pop();
-        self.publish_config(last_change.unwrap_or(0));
+        self.publish_config();
     }
 
     /// A fault pushes a bad configuration, or reverts it.
@@ -182,11 +181,11 @@ impl Core {
         }
     }
 
-    fn publish_config(&mut self, reported: u32) {
+    fn publish_config(&mut self) {
         self.pushes.serial += 1;
         // Autoscalers and drained places follow this one, so it must be prepared too.
         self.config_for(None);
-        self.reporter.config_pushed(reported);
+
         self.notify(Notice::ConfigPushed);
     }
 

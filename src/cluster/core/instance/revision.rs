@@ -258,8 +258,5 @@ impl Core {
         self.hand_over_policies(id, old, revision);
         self.update_conditions(&[id]);
         self.assign_free_workers(id);
-        let config = changes.last().copied().unwrap_or(0);
-        self.reporter
-            .revision_changed(service as usize, version, config);
     }
 }
