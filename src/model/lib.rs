@@ -19,25 +19,27 @@ mod series;
 mod syntax;
 mod types;
 
-pub use language::doubts::{DOUBT, GUESSED_RATE, INCOMPLETE, OPEN_QUESTION, doubts, incomplete};
+pub use language::doubts::{
+    DOUBT, GUESSED_RATE, INCOMPLETE, OPEN_QUESTION, doubt_about_unreached, doubts,
+};
 pub use language::experiment::scenario::{SCENARIO, model_of_cell, split_scenario};
 pub use language::experiment::{
     Axis, Comparison, Constraint, Experiment, Replications, Sampling, StatedDesign, Until,
     experiment_schema, load_experiment, read_experiment,
 };
 pub use language::file::{load, read, read_with};
-pub use language::load_level::{LoadLevel, unscaled};
-pub use language::policies::effective::{effective_layers, layers_in};
+pub use language::load_level::{LoadLevel, unscaled_load_warnings};
+pub use language::policies::effective::{effective_layers, effective_layers_in};
 pub use language::policies::element::CANCELS;
-pub use language::schema::{definitions, schema};
+pub use language::schema::{schema, schema_definitions};
 pub use language::services::balancer::BALANCER_SETTINGS;
-pub use language::settings::{Key, STEP, effective_value, forms, keys_within, word};
+pub use language::settings::{Key, STEP, effective_value, forms_in_schema, keys_within, word};
 pub use language::shape::LIMIT;
 pub use language::template::{Template, has_section, valid_scenarios};
 pub use language::variants::{Scenario, read_scenarios, scenarios};
 pub use lint::{
-    Conflict, conflicts, is_about_preset, is_advisory, lint, lint_effects, offered, pool_conflicts,
-    warning_in_scenarios,
+    Conflict, conflicts, is_about_preset, is_advisory, lint, lint_for_runs, peak_offered_rate,
+    pool_conflicts, warning_in_scenarios,
 };
 pub use series::{CsvColumns, UsedColumn, csv_rows, only_columns};
 pub use syntax::assumption::{Alternatives, Assumption};
@@ -48,5 +50,5 @@ pub use syntax::report::{Diagnostic, DiagnosticKind, Location, Report};
 pub use syntax::set::{ModelPath, Set, SetError};
 pub use syntax::sources::Sources;
 pub use syntax::text::decode;
-pub use syntax::yaml::syntax_cause;
+pub use syntax::yaml::likely_syntax_error;
 pub use types::*;

@@ -219,7 +219,7 @@ impl Input {
         let loaded = self.template.loaded(sets)?;
         let fits = study::check_memory(&loaded.model);
         fits.map_err(|error| Error::from(error).in_file(&self.file))?;
-        let unscaled = model::unscaled(&loaded);
+        let unscaled = model::unscaled_load_warnings(&loaded);
         if !unscaled.is_empty() {
             self.unscaled.get_or_init(|| diagnostics(&unscaled));
         }

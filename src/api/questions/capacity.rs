@@ -137,7 +137,7 @@ impl CapacityRequest {
                 range.add_to(&mut ranges, Some(&record), &loaded);
                 record.assumptions = ranges;
             }
-            if model::has_faults(&loaded.model) {
+            if model::has_disturbances(&loaded.model) {
                 record.warnings.push(OWN_FAULTS.to_owned());
             }
             let is_precise = record.precise || !needs_precision;

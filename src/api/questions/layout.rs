@@ -10,7 +10,7 @@ use crate::values::values;
 use crate::{Error, Set, Variant};
 use itertools::{Itertools, chain};
 use model::{Model, Scenario};
-use model::{has_faults, without_faults};
+use model::{has_disturbances, without_faults};
 use study::{DecisionContext, Described, changed_paths, changes_conditions};
 
 /// The name that stands for the model itself and all its scenarios.
@@ -64,7 +64,7 @@ impl Row {
     }
 
     fn as_written(model: &Model, known: &[Scenario]) -> Self {
-        let name = if has_faults(model) {
+        let name = if has_disturbances(model) {
             AS_WRITTEN
         } else {
             NO_FAULT
@@ -75,7 +75,7 @@ impl Row {
     /// A scenario, or else one of the rows that every model has.
     fn named(name: &str, model: &Model, known: &[Scenario]) -> Result<Self, Error> {
         match (scenarios::find(known, name), name) {
-            (Err(_), NO_FAULT) if has_faults(model) => {
+            (Err(_), NO_FAULT) if has_disturbances(model) => {
                 Ok(Self::plain(name, RowKind::NoFault, known))
             }
             (Err(_), NO_FAULT | AS_WRITTEN) => Ok(Self::as_written(model, known)),
@@ -149,7 +149,8 @@ impl Layout {
             return Err(Error::input(why).help("name it only once"));
         }
         let is_condition = |own: &Scenario| changes_conditions(model, &own.model, &own.sets);
-        let has_events = has_faults(model) || columns.iter().any(|own| has_faults(&own.model));
+        let has_events =
+            has_disturbances(model) || columns.iter().any(|own| has_disturbances(&own.model));
         let mut rows = vec![Row::plain(NO_FAULT, RowKind::NoFault, known)];
         rows.extend(has_events.then(|| Row::plain(AS_WRITTEN, RowKind::AsWritten, known)));
         for name in names {
@@ -174,7 +175,7 @@ impl Layout {
         }
         let mut settings = with(&columns);
         // Designs of a rollout each bring their own, and the model without any is none of them.
-        let is_rival = |own: &&Scenario| !has_faults(model) && has_faults(&own.model);
+        let is_rival = |own: &&Scenario| !has_disturbances(model) && has_disturbances(&own.model);
         if columns.len() > 1 && settings.len() == columns.len() + 1 && columns.iter().all(is_rival)
         {
             settings.remove(0);
@@ -291,7 +292,7 @@ impl Layout {
                 Described::scenario(&row.name, [&base, &in_row], &[row.sets(), &own].concat());
             if matches!(row.kind, RowKind::AsWritten)
                 && row.name.contains(AS_WRITTEN)
-                && !has_faults(&base.model)
+                && !has_disturbances(&base.model)
             {
                 described.words =
                     "Each setting has the faults and changes that it states.".to_owned();

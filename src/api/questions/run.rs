@@ -187,7 +187,11 @@ impl Question for RunRequest {
             loaded,
             whole,
         } = self.choose(project)?;
-        let warnings = [input.warnings(), diagnostics(&model::lint_effects(&loaded))].concat();
+        let warnings = [
+            input.warnings(),
+            diagnostics(&model::lint_for_runs(&loaded)),
+        ]
+        .concat();
         let doubts = crate::range::doubts([&loaded]);
         let real_code = crate::real_code::of([&loaded.model]);
         let Loaded { mut model, sources } = loaded;

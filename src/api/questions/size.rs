@@ -83,7 +83,7 @@ impl Question for SizeRequest {
                 range.add_to(&mut ranges, None, &loaded);
                 record.assumptions = ranges;
             }
-            if model::has_faults(&loaded.model) {
+            if model::has_disturbances(&loaded.model) {
                 record.warnings.push(super::capacity::OWN_FAULTS.to_owned());
             }
             record

@@ -79,7 +79,9 @@ impl PlannedSweep {
         let has_load = experiment.set.iter().any(|set| set.path == "run.load");
         let scaled = template.iter().filter(|_| has_load);
         let scaled = scaled.flat_map(|template| template.loaded(&experiment.set));
-        let unscaled: Vec<_> = scaled.flat_map(|loaded| model::unscaled(&loaded)).collect();
+        let unscaled: Vec<_> = scaled
+            .flat_map(|loaded| model::unscaled_load_warnings(&loaded))
+            .collect();
         let (model, program) = (project.source(&experiment.model), &project.program);
         let for_plan = template.clone();
         let plan = SweepPlan::of(&experiment, for_plan, source, model, program, progress);

@@ -150,7 +150,7 @@ impl Instance {
 
 /// Whether the fast path may serve requests at the instances of a service.
 pub(super) fn is_plain_service(model: &Model, number: usize) -> bool {
-    !model.shares_cores(number)
+    !model.may_share_cores(number)
         && !held::is_tracked(model, number)
         && of_service(model, number) != Path::General
 }
@@ -234,7 +234,7 @@ fn concerns_callers(model: &Model, number: usize) -> bool {
                 ..
             }
         )
-    }) || model.is_drained(number)
+    }) || model.is_ever_drained(number)
         || service.server.worker_growth.is_some()
         || service.admission.refuse.is_some()
 }

@@ -5,7 +5,7 @@ use super::verification::Verification;
 use crate::core::{SlotId, WatchTarget, sampler};
 use clock::{Duration, Instant};
 use engine::Sampler;
-use model::consumers_of;
+use model::consumer_group_mask;
 use model::{Detector, Model, RollbackMode, Strategy, Verify};
 use protocol::deploy::{Rollback, Signal};
 use std::collections::BTreeSet;
@@ -41,7 +41,7 @@ pub(super) struct Change {
     /// The time from its start until an operator rolls it back.
     pub(super) rollback_after: Option<Duration>,
     /// The earlier versions that do not differ from its own.
-    pub(super) equal_versions: Vec<u32>,
+    pub(super) earlier_equal_versions: Vec<u32>,
     /// The set of instances that it brings.
     pub(super) set: SetId,
     pub(super) has_alarmed: bool,
@@ -182,8 +182,12 @@ impl Change {
             .iter()
             .map(|store| model.stores[*store].owner);
         let rolled_back = BTreeSet::from_iter(owners.chain(services.clone()));
-        let replay = (rollback.replay.iter())
-            .map(|&queue| (queue as u32, consumers_of(model, queue, &rolled_back)));
+        let replay = (rollback.replay.iter()).map(|&queue| {
+            (
+                queue as u32,
+                consumer_group_mask(model, queue, &rolled_back),
+            )
+        });
         Self {
             target,
             services: services.iter().map(|&service| service as u32).collect(),
@@ -210,7 +214,7 @@ impl Change {
             previous: 0,
             round: 0,
             rollback_after: None,
-            equal_versions: Vec::new(),
+            earlier_equal_versions: Vec::new(),
             set: 0,
             has_alarmed: false,
             rollback: None,

@@ -45,7 +45,8 @@ impl Deployments {
             return;
         };
         let own = self.service_of(core, id);
-        let needed = (own.settings.budget).map_or(0, |budget| budget.min_ready(own.replicas));
+        let needed =
+            (own.settings.budget).map_or(0, |budget| budget.min_ready_instances(own.replicas));
         let others = current(core, core.instances[id].service).into_iter();
         let others = others.filter(|other| *other != id && self.pod(*other).is_ready());
         if others.count() as u32 >= needed {

@@ -35,7 +35,7 @@ use engine::{Keyed, stream_key};
 use events::{Job, Timer};
 use lifecycle::Lifecycle;
 use model::{Model, Place};
-use model::{equal_versions, is_reconciled};
+use model::{earlier_equal_versions, is_reconciled};
 use pods::Pod;
 use protocol::deploy::{Delay, Rollback};
 use reconciler::Reconciler;
@@ -91,7 +91,11 @@ impl Deployments {
                 restart: deployment.restart,
                 at: Some(deployment.at),
                 rollback_after: deployment.rollback_after,
-                equal_versions: equal_versions(model, deployment.service, deployment.version),
+                earlier_equal_versions: earlier_equal_versions(
+                    model,
+                    deployment.service,
+                    deployment.version,
+                ),
                 ..change
             }
         });
@@ -292,7 +296,7 @@ impl Station for Deployments {
 
 fn drained(model: &Model) -> BTreeMap<(u32, u32), Vec<Place>> {
     let mut all = BTreeMap::new();
-    for service in (0..model.services.len()).filter(|it| model.is_drained(*it)) {
+    for service in (0..model.services.len()).filter(|it| model.is_ever_drained(*it)) {
         all.insert(
             (service as u32, 0),
             model.services[service].balancing.drained.clone(),

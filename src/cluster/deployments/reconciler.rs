@@ -12,7 +12,7 @@ use super::{Deployments, current, standby};
 use crate::core::{Core, SlotId, Succession};
 use clock::{Duration, Instant};
 use model::{Discovery, Model, Shutdown, Strategy};
-use model::{ReconcilerSettings, instance_sets, keeps_identity_from};
+use model::{ReconcilerSettings, keeps_identity_from, max_instance_sets};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
@@ -61,7 +61,7 @@ impl Reconciler {
             most_replicas: service.instances,
             max_instances: service.max_instances(),
             slots_per_replica: starts
-                .map(|at| (at, instance_sets(model, number, at)))
+                .map(|at| (at, max_instance_sets(model, number, at)))
                 .collect(),
             sets: ReplicaSets::new(service.initial_instances()),
             strategy: Strategy::AllAtOnce,

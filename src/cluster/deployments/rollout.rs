@@ -35,7 +35,7 @@ impl Deployments {
         let own = &mut self.services[service as usize];
         let change = &mut self.changes[number as usize];
         let before = own.sets.target;
-        change.set = match own.sets.undone_by(&change.equal_versions) {
+        change.set = match own.sets.undone_by(&change.earlier_equal_versions) {
             _ if change.restart => own.sets.add(own.sets.all[before].version),
             Some(set) if strategy != Strategy::BlueGreen => set,
             _ => own.sets.add(version),

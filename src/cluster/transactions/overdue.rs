@@ -4,7 +4,7 @@ use super::Transactions;
 use super::transaction::Transaction;
 use clock::{Duration, Instant};
 use model::Model;
-use model::{far_above, mean_time_ns};
+use model::{late_without_slo_after, rough_idle_time_ns};
 
 /// Of the transactions of one step that began after the warm-up.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
@@ -24,9 +24,9 @@ impl OverdueTransactions {
         let work = step
             .participants
             .iter()
-            .map(|part| mean_time_ns(model, part.work));
+            .map(|part| rough_idle_time_ns(model, part.work));
         Self {
-            limit: far_above(work.sum()),
+            limit: late_without_slo_after(work.sum()),
             ..Self::default()
         }
     }

@@ -147,7 +147,7 @@ pub(super) fn ask_for_callers(idle: &[String], guessed: &[String], system: &mut 
     }
     names.retain(|name| idle.contains(name));
     if !names.is_empty() {
-        system.open[0] = model::incomplete(&names);
+        system.open[0] = model::doubt_about_unreached(&names);
     }
 }
 

@@ -156,7 +156,7 @@ impl Holder<'_> {
     fn add_sequences<'s>(&self, (share, steps): Sequence<'s>, found: &mut Vec<Sequence<'s>>) {
         if let [Step::Choose(_)] = **steps {
             let shares = Vec::from_iter(weighted(&steps[0]).into_iter().map(|(share, _)| share));
-            for (own, inner) in shares.into_iter().zip(steps[0].inner_mut()) {
+            for (own, inner) in shares.into_iter().zip(steps[0].step_lists_mut()) {
                 self.add_sequences((share * own, inner), found);
             }
         } else if steps.iter().any(|step| step.holds(self.store)) {
@@ -225,7 +225,7 @@ impl Holder<'_> {
 
     fn remove_holds(&self, steps: &mut Vec<Step>) {
         for mut step in std::mem::take(steps) {
-            step.inner_mut()
+            step.step_lists_mut()
                 .into_iter()
                 .for_each(|inner| self.remove_holds(inner));
             match step {

@@ -324,7 +324,7 @@ fn shorten_publishes(steps: &mut [Step], queue: &str, ns: f64) {
             time.value = time.value.scaled(1.0 - ns / time.value.mean());
         }
         is_before_publish = matches!(step, Step::Publish(name) if name == queue);
-        for inner in step.inner_mut() {
+        for inner in step.step_lists_mut() {
             shorten_publishes(inner, queue, ns);
         }
     }

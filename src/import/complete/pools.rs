@@ -159,7 +159,7 @@ fn hold_calls(steps: &mut Vec<Step>, store: &str) {
             steps.insert(at, Step::Hold(store.to_owned(), held));
         } else {
             steps[at]
-                .inner_mut()
+                .step_lists_mut()
                 .into_iter()
                 .for_each(|inner| hold_calls(inner, store));
         }

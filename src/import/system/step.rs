@@ -90,7 +90,7 @@ impl Step {
         }
     }
 
-    pub(crate) fn inner_mut(&mut self) -> Vec<&mut Vec<Self>> {
+    pub(crate) fn step_lists_mut(&mut self) -> Vec<&mut Vec<Self>> {
         match self {
             Self::Parallel(branches) => branches.iter_mut().collect(),
             Self::Choose(ways) => ways.iter_mut().map(|(_, steps)| steps).collect(),
@@ -103,7 +103,7 @@ impl Step {
     pub(crate) fn walk(steps: &mut [Self], visit: &mut dyn FnMut(&mut Self)) {
         for step in steps {
             visit(step);
-            step.inner_mut()
+            step.step_lists_mut()
                 .into_iter()
                 .for_each(|inner| Self::walk(inner, visit));
         }
@@ -112,7 +112,7 @@ impl Step {
     /// Replaces each of these steps, and of those within them, by some others.
     pub(crate) fn replace(steps: &mut Vec<Self>, by: &dyn Fn(Self) -> Vec<Self>) {
         for mut step in std::mem::take(steps) {
-            step.inner_mut()
+            step.step_lists_mut()
                 .into_iter()
                 .for_each(|inner| Self::replace(inner, by));
             steps.extend(by(step));

@@ -138,7 +138,7 @@ impl Traces {
 /// Replaces the traced steps by those with their times; some have none, as theirs are in another.
 fn fill(steps: &mut Vec<Step>, timed: &[Option<Step>]) {
     steps.retain_mut(|step| {
-        step.inner_mut()
+        step.step_lists_mut()
             .into_iter()
             .for_each(|inner| fill(inner, timed));
         let Step::Traced(part) = step else {

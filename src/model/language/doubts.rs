@@ -19,7 +19,7 @@ pub const OPEN_QUESTION: &str = "open question: ";
 pub const INCOMPLETE: &str = "the model is incomplete, as no request reaches ";
 
 /// The doubt about these services without requests.
-pub fn incomplete(services: &[String]) -> String {
+pub fn doubt_about_unreached(services: &[String]) -> String {
     let names = services.join(", ");
     format!("{INCOMPLETE}{names}. Add their callers, or remove this line of `doubts`")
 }
@@ -34,7 +34,7 @@ fn current(text: &str, model: &Model) -> Option<String> {
     };
     let mut unreached = crate::lint::unreached_services(model);
     unreached.retain(|service| names.split(", ").any(|name| name == service));
-    (!unreached.is_empty()).then(|| incomplete(&unreached))
+    (!unreached.is_empty()).then(|| doubt_about_unreached(&unreached))
 }
 
 /// A list of sentences, or nothing: that is left when the last line has been removed.

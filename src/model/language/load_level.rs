@@ -112,12 +112,12 @@ fn why_fixed(workload: &Workload, level: LoadLevel) -> Option<(String, &'static 
         (source, _) if source.rate().is_none() => "give it a rate above 0",
         _ => return None,
     };
-    let (name, how) = (&workload.name, workload.source.without_rate());
+    let (name, how) = (&workload.name, workload.source.why_no_rate());
     Some((format!("the requests of `{name}` {how}"), help))
 }
 
 /// Warnings about the workloads that `run.load` has left as they are.
-pub fn unscaled(loaded: &Loaded) -> Vec<Diagnostic> {
+pub fn unscaled_load_warnings(loaded: &Loaded) -> Vec<Diagnostic> {
     let sources = &loaded.sources;
     let run = sources.tree.as_ref().and_then(|tree| tree.get("run"));
     let Some(level) = run.and_then(|run| run.get("load")?.text().parse().ok()) else {

@@ -25,7 +25,7 @@ pub fn schema() -> String {
 }
 
 /// The named parts of the schema, without assumptions; `Root` is a whole model.
-pub fn definitions() -> &'static Map<String, Json> {
+pub fn schema_definitions() -> &'static Map<String, Json> {
     static DEFINITIONS: std::sync::LazyLock<Map<String, Json>> = std::sync::LazyLock::new(|| {
         let mut defs = Defs::default();
         Root::schema(&mut defs);

@@ -1,6 +1,6 @@
 //! Circuit breakers that rarely see enough calls to open.
 
-use super::flow::{Flow, offered};
+use super::flow::{Flow, peak_offered_rate};
 use super::format::{figure, rate};
 use super::graph::{Caller, Graph};
 use super::layers::{retry, retry_runs};
@@ -12,7 +12,7 @@ use policy::config::{LayerConfig, Scope, Window};
 /// behind closed workloads and batches are left out, because their rates are not known.
 pub(super) fn check(graph: &Graph<'_>, flow: &Flow, out: &mut Warnings<'_>) {
     let duration = graph.model.run.duration;
-    let unknown = graph.reached(&|source| offered(source, duration).is_none());
+    let unknown = graph.reached(&|source| peak_offered_rate(source, duration).is_none());
     for channel in &flow.channels {
         let site = &graph.sites[channel.sites[0]];
         let is_unknown = channel
@@ -21,7 +21,7 @@ pub(super) fn check(graph: &Graph<'_>, flow: &Flow, out: &mut Warnings<'_>) {
             .any(|&site| match graph.sites[site].caller {
                 Caller::Endpoint(endpoint) => unknown[endpoint],
                 Caller::Workload(workload) => {
-                    offered(&graph.model.workloads[workload].source, duration).is_none()
+                    peak_offered_rate(&graph.model.workloads[workload].source, duration).is_none()
                 }
             });
         if is_unknown {

@@ -4,7 +4,7 @@ use super::graph::Graph;
 use super::rules;
 use super::warnings::Warnings;
 use crate::types::calls::{CallSite, call_sites};
-use crate::types::timeline::{fault_events, has_faults};
+use crate::types::timeline::{fault_events, has_disturbances};
 use crate::types::{Abandoned, Discovery, FaultKind, Model, Place, ServiceId};
 
 /// Warns of settings for the callers of a service that only consumes messages.
@@ -27,7 +27,7 @@ pub(super) fn settings_for_callers(graph: &Graph<'_>, out: &mut Warnings<'_>) {
             keys.push("abandoned");
         }
         // Discovery only acts once something goes wrong, so an imported model may keep it.
-        if is_written(&"discovery") && has_faults(model) && !gates_rollouts(model, id) {
+        if is_written(&"discovery") && has_disturbances(model) && !gates_rollouts(model, id) {
             keys.push("discovery");
         }
         for key in keys {

@@ -1,6 +1,6 @@
 //! Runs that hardly end: work that goes round in a cycle, and more events than anyone would wait for.
 
-use super::flow::offered;
+use super::flow::peak_offered_rate;
 use super::graph::Graph;
 use super::rules;
 use super::warnings::Warnings;
@@ -34,7 +34,8 @@ pub(super) fn work(graph: &Graph<'_>, out: &mut Warnings<'_>) {
 pub(super) fn events(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     let duration = graph.model.run.duration;
     for workload in &graph.model.workloads {
-        let requests = offered(&workload.source, duration).unwrap_or(0.0) * duration.as_secs_f64();
+        let requests =
+            peak_offered_rate(&workload.source, duration).unwrap_or(0.0) * duration.as_secs_f64();
         if requests >= MAX_REQUESTS {
             let message = format!(
                 "this workload sends up to {} requests in a run",

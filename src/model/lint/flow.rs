@@ -97,7 +97,7 @@ impl Flow {
         let duration = graph.model.run.duration;
         let workloads = graph.model.workloads.iter();
         let given: Vec<f64> = workloads
-            .map(|workload| offered(&workload.source, duration).unwrap_or(0.0))
+            .map(|workload| peak_offered_rate(&workload.source, duration).unwrap_or(0.0))
             .collect();
         // The share of requests that an overloaded service can handle. Each round goes halfway to the new
         // value, because a cycle of calls could oscillate.
@@ -234,7 +234,7 @@ impl Channel {
 
 /// The peak rate of a workload within the run; `None` if it depends on the answers (closed workloads), or if
 /// all requests arrive at one instant.
-pub fn offered(source: &Source, duration: Duration) -> Option<f64> {
+pub fn peak_offered_rate(source: &Source, duration: Duration) -> Option<f64> {
     match source {
         Source::Poisson(profile) | Source::Deterministic(profile) => {
             let begun = profile

@@ -111,7 +111,7 @@ pub(super) fn check(
         };
         let lowering = [
             (service.server.contention.is_some(), "`contention`"),
-            (model.is_drained(number), "`drained`"),
+            (model.is_ever_drained(number), "`drained`"),
         ];
         let lowering = lowering.iter().find(|it| it.0).map(|it| it.1);
         let apart = lowering.map_or(String::new(), |key| format!(", even without {key}"));
@@ -232,7 +232,7 @@ pub(super) fn past_the_peak(graph: &Graph<'_>, answers: &Answers, out: &mut Warn
         let Some(contention) = service.server.contention else {
             continue;
         };
-        let peak = contention.peak();
+        let peak = contention.peak_concurrency();
         // Workers that also wait do not all compute at the same time.
         let mut own = graph
             .endpoints_of(number)

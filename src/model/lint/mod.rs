@@ -51,7 +51,7 @@ use crate::syntax::tree::Node;
 use crate::types::{Loaded, Model};
 use answer::Answers;
 use flow::Flow;
-pub use flow::offered;
+pub use flow::peak_offered_rate;
 use graph::Graph;
 use hot_keys::HotKey;
 use miette::Severity;
@@ -167,7 +167,7 @@ fn of_graph(loaded: &Loaded, graph: &Graph<'_>) -> Vec<Diagnostic> {
 /// Those of the warnings that a run has to repeat, because its figures would answer another question than the one
 /// that was asked: faults, deployments, recordings and priorities without effect, instances without a node, and presets
 /// that differ from their software in this run. So are those of a run that hardly ends.
-pub fn lint_effects(loaded: &Loaded) -> Vec<Diagnostic> {
+pub fn lint_for_runs(loaded: &Loaded) -> Vec<Diagnostic> {
     let mut warnings = Warnings::new(&loaded.sources);
     without_effect(&Graph::new(&loaded.model), &mut warnings);
     warnings.sorted()

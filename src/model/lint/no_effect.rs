@@ -179,7 +179,7 @@ pub(super) fn slow_services(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     for (service, factor, path) in slowed {
         let name = &model.services[service].name;
         let is_hardly_slowed =
-            |version| !model.shares_cores(service) && mostly_waits(version, factor);
+            |version| !model.may_share_cores(service) && mostly_waits(version, factor);
         let message = if graph.model.versions(service).all(only_waits) {
             format!("`{name}` only waits, so this has no effect: `slow` changes `compute`")
         } else if graph.model.versions(service).all(is_hardly_slowed) {

@@ -83,7 +83,7 @@ pub(super) fn overloaded(
     let mut loads = BTreeMap::new();
     for (number, service) in model.services.iter().enumerate() {
         // Their work is not spread evenly over fixed nodes.
-        if !model.shares_cores(number) || service.autoscale.is_some() || service.has_leader() {
+        if !model.may_share_cores(number) || service.autoscale.is_some() || service.has_leader() {
             continue;
         }
         let endpoints = graph.endpoints_of(number);

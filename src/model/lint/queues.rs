@@ -76,7 +76,7 @@ pub(super) fn check(
             }
             let service = &graph.model.services[consumer.service];
             // A consumer that is sent its messages holds up to `prefetch` of them, and their time runs while they wait.
-            let buffered = all / f64::from(service.at_once());
+            let buffered = all / f64::from(service.max_computing());
             if !queue.polls
                 && queue.sharing == Sharing::Competing
                 && out.sources.value(&format!("{path}.prefetch")).is_some()
@@ -108,7 +108,9 @@ pub(super) fn check(
                 ),
                 Sharing::Competing => {
                     let all = f64::from(service.max_instances()) * f64::from(queue.prefetch);
-                    if queue.prefetch < service.at_once() || service.threading == Threading::Async {
+                    if queue.prefetch < service.max_computing()
+                        || service.threading == Threading::Async
+                    {
                         (all, "raise `prefetch`")
                     } else {
                         (all, "add instances, or raise `workers` with `prefetch`")

@@ -45,7 +45,9 @@ pub(super) fn check(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     for (id, service) in graph.model.services.iter().enumerate() {
         let (settings, name) = (graph.model.services[id].lifecycle.reconciler, &service.name);
         let instances = service.instances;
-        if (settings.budget).is_some_and(|budget| budget.min_ready(instances) >= instances) {
+        if (settings.budget)
+            .is_some_and(|budget| budget.min_ready_instances(instances) >= instances)
+        {
             let message = format!(
                 "with `instances: {instances}`, this budget allows no eviction, so a drain never finishes"
             );

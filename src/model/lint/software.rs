@@ -3,7 +3,7 @@
 
 use super::warnings::Warnings;
 use crate::types::{Model, Target};
-use crate::{Step, mean_time_ns};
+use crate::{Step, rough_idle_time_ns};
 use clock::Duration;
 
 /// gRPC's servers permit a ping this seldom by default, and close the connection at the fourth in a row that is earlier.
@@ -23,7 +23,7 @@ pub(super) fn check(model: &Model, out: &mut Warnings<'_>) {
 }
 
 fn mean_s(model: &Model, target: Target) -> f64 {
-    mean_time_ns(model, target) / 1e9
+    rough_idle_time_ns(model, target) / 1e9
 }
 
 fn late_deletes(model: &Model, out: &mut Warnings<'_>) {
@@ -33,7 +33,7 @@ fn late_deletes(model: &Model, out: &mut Warnings<'_>) {
         .filter(|queue| queue.redeliver_at_timeout)
     {
         let is_late = |consumer: &&Target| {
-            mean_time_ns(model, **consumer) > queue.ack_timeout.as_nanos() as f64
+            rough_idle_time_ns(model, **consumer) > queue.ack_timeout.as_nanos() as f64
         };
         if let Some(consumer) = queue.consumers.iter().find(is_late) {
             let message = format!(

@@ -398,7 +398,7 @@ fn workloads_at_their_peak() {
              services: {{s: {{endpoints: {{e: []}}}}}}\n\
              workloads: {{w: {{target: s.e, {source}}}}}"
         ));
-        super::flow::offered(&model.workloads[0].source, model.run.duration)
+        super::flow::peak_offered_rate(&model.workloads[0].source, model.run.duration)
     };
     let rate = |source: &str| offered(&format!("arrivals: {source}")).expect("a rate");
     close(rate("{deterministic: {rate: 30/min}}"), 0.5);

@@ -3,7 +3,7 @@
 use super::graph::{Caller, Graph};
 use super::rules;
 use super::warnings::Warnings;
-use crate::infrastructure;
+use crate::infrastructure_services;
 use crate::types::{Discovery, Target, calls};
 
 /// Warns of endpoints that no workload reaches. What only such an endpoint calls is not reported again.
@@ -12,7 +12,7 @@ pub(super) fn check(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     for site in &graph.sites {
         called[site.target] |= site.caller != Caller::Endpoint(site.target);
     }
-    let infrastructure = Vec::from_iter(infrastructure(graph.model));
+    let infrastructure = Vec::from_iter(infrastructure_services(graph.model));
     let mut seen = graph.reached(&|_| true);
     graph.spread(dead_letter_consumers(graph), &mut seen);
     graph.spread(probed(graph), &mut seen);

@@ -18,7 +18,7 @@ pub struct Autoscale {
     /// The time between two checks whether it scales to or from zero; `None`: each evaluation checks that.
     pub zero_interval: Option<Duration>,
     /// The nodes for added instances; `None`: there is always room.
-    pub nodes: Option<Nodes>,
+    pub nodes: Option<NodeSupply>,
     /// The one that needs the most instances decides. Without any, only pushes change the number.
     pub metrics: Vec<ScaleTarget>,
     /// The time between two evaluations; above 0.
@@ -62,7 +62,7 @@ impl Service {
 
 /// The room for instances, and the time to get more.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Nodes {
+pub struct NodeSupply {
     /// The number of instances that fit on the nodes that are always there.
     pub room: u32,
     /// How long each further instance waits for a node before it starts.

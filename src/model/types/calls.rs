@@ -159,7 +159,7 @@ fn revisions_of(model: &Model, service: ServiceId) -> impl Iterator<Item = Optio
 }
 
 /// The consumer groups of a queue whose messages can reach one of these services, with a bit for each group.
-pub fn consumers_of(model: &Model, queue: QueueId, services: &BTreeSet<ServiceId>) -> u64 {
+pub fn consumer_group_mask(model: &Model, queue: QueueId, services: &BTreeSet<ServiceId>) -> u64 {
     let groups = (0..)
         .zip(&model.queues[queue].consumers)
         .filter(|(_, consumer)| {
@@ -264,7 +264,7 @@ impl Walk<'_> {
     fn call(&mut self, path: &str, target: Target, policy: Option<PolicyId>, is_optional: bool) {
         let (model, mut kind) = (self.model, CallKind::Direct);
         for (target, policy) in
-            model.with_fallbacks_of(policies_in(model, self.revision), target, policy)
+            model.with_fallbacks_under(policies_in(model, self.revision), target, policy)
         {
             let site = self.add(path, kind, target);
             (site.policy, site.is_optional) = (policy, is_optional);

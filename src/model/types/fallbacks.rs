@@ -21,7 +21,7 @@ impl Model {
         target: Target,
         policy: Option<PolicyId>,
     ) -> Vec<(Target, Option<PolicyId>)> {
-        self.with_fallbacks_of(&self.policies, target, policy)
+        self.with_fallbacks_under(&self.policies, target, policy)
     }
 
     /// The same for all calls in the endpoints of a service, in the order of the file.
@@ -56,7 +56,7 @@ impl Model {
     }
 
     /// As [`with_fallbacks`](Self::with_fallbacks), under other policies, such as those of a revision.
-    pub fn with_fallbacks_of(
+    pub fn with_fallbacks_under(
         &self,
         policies: &[Policy],
         target: Target,

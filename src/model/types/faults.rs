@@ -50,7 +50,7 @@ pub enum Each {
 
 impl Fault {
     /// What goes wrong by each of its clocks.
-    pub fn by_clock(&self, model: &Model) -> Vec<FaultKind> {
+    pub fn kinds_by_clock(&self, model: &Model) -> Vec<FaultKind> {
         let (
             Occurrence::Renewal {
                 each: Some(each), ..

@@ -46,7 +46,7 @@ fn hold_from_first_to_last(steps: &mut Vec<Step>, pool: usize) {
         let held = one_hold(steps.drain(first..=last).collect(), pool);
         steps.insert(first, held);
     } else {
-        for steps in steps[first].inner_mut() {
+        for steps in steps[first].step_lists_mut() {
             hold_from_first_to_last(steps, pool);
         }
     }
@@ -64,7 +64,7 @@ fn one_hold(mut steps: Vec<Step>, pool: usize) -> Step {
 
 fn remove_holds(steps: &mut Vec<Step>, id: usize) {
     for mut step in std::mem::take(steps) {
-        for inner in step.inner_mut() {
+        for inner in step.step_lists_mut() {
             remove_holds(inner, id);
         }
         match step {

@@ -85,7 +85,7 @@ impl Model {
     }
 
     /// Whether the work of a service may have to share the cores of a node. Batches run on hardware of their own.
-    pub fn shares_cores(&self, service: ServiceId) -> bool {
+    pub fn may_share_cores(&self, service: ServiceId) -> bool {
         self.services[service].server.batching.is_none()
             && self.may_run_on(service, |size| size.cores.is_some())
     }

@@ -14,13 +14,13 @@ const LATE_FACTOR: f64 = 20.0;
 const MIN_LIMIT: Duration = Duration::from_secs(1);
 
 /// The time after which work is late that has no SLO, and takes `idle_ns` on an idle system.
-pub fn far_above(idle_ns: f64) -> Duration {
+pub fn late_without_slo_after(idle_ns: f64) -> Duration {
     Duration::from_nanos((LATE_FACTOR * idle_ns) as u64).max(MIN_LIMIT)
 }
 
 /// The mean time of an endpoint in nanoseconds, roughly: without queues, failures and the network. Every cache lookup is a
 /// miss, an `if` takes its slower branch, and a cycle of calls counts once.
-pub fn mean_time_ns(model: &Model, target: Target) -> f64 {
+pub fn rough_idle_time_ns(model: &Model, target: Target) -> f64 {
     let known = BTreeMap::new();
     MeanTimes { model, known }.endpoint(target, 0)
 }

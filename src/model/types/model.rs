@@ -99,7 +99,7 @@ impl Model {
     pub fn slots(&self, service: ServiceId) -> u32 {
         let is_evicted = disruptions_of(self, service).any(|kind| kind != Disruption::Stop)
             && !keeps_identity(self, service);
-        let sets = super::reconciler::instance_sets(self, service, clock::Instant::NEVER)
+        let sets = super::reconciler::max_instance_sets(self, service, clock::Instant::NEVER)
             + u32::from(is_evicted);
         self.services[service].max_instances().saturating_mul(sets)
     }
@@ -136,7 +136,7 @@ impl Model {
     }
 
     /// Whether instances of a service are ever `drained`.
-    pub fn is_drained(&self, service: ServiceId) -> bool {
+    pub fn is_ever_drained(&self, service: ServiceId) -> bool {
         self.versions(service)
             .any(|it| !it.balancing.drained.is_empty())
     }
@@ -155,13 +155,13 @@ impl Model {
         let is_poisoned = |it: &MessageQueue| {
             it.poison_crashes && it.consumers.iter().any(|it| it.service == number)
         };
-        self.may_lack_memory(number)
+        self.may_run_out_of_memory(number)
             || self.has_step(number, |step| matches!(step, Step::Crash(_)))
             || self.queues.iter().any(is_poisoned)
     }
 
     /// Whether a service has a memory limit, and requests that take memory.
-    pub fn may_lack_memory(&self, number: ServiceId) -> bool {
+    pub fn may_run_out_of_memory(&self, number: ServiceId) -> bool {
         let memory = self.services[number].server.memory;
         memory.is_some_and(|it| {
             it.per_request > 0

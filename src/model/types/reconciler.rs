@@ -1,6 +1,6 @@
 //! How the instances of a service are replaced, and what follows from that for their numbers.
 
-use super::registries::infrastructure;
+use super::registries::infrastructure_services;
 use super::{Disruption, FaultKind, Model, Portion, ServiceId, Strategy};
 use clock::Duration;
 
@@ -43,7 +43,7 @@ pub enum DisruptionBudget {
 
 impl DisruptionBudget {
     /// How many of so many instances must stay ready. Kubernetes rounds both kinds of percentage up.
-    pub fn min_ready(self, instances: u32) -> u32 {
+    pub fn min_ready_instances(self, instances: u32) -> u32 {
         match self {
             Self::MinAvailable(portion) => portion.rounded_up(instances),
             Self::MaxUnavailable(portion) => {
@@ -71,7 +71,7 @@ pub fn keeps_identity(model: &Model, service: ServiceId) -> bool {
 /// From when that is so. A blue-green deployment needs all other numbers.
 pub fn keeps_identity_from(model: &Model, service: ServiceId) -> clock::Instant {
     let always = model.services[service].has_leader()
-        || infrastructure(model).any(|used| used == service)
+        || infrastructure_services(model).any(|used| used == service)
         || model.services[service].is_stateful == Some(true)
         || model.services[service].lifecycle.reconciler.is_ordered();
     let own = model.deployments.iter().filter(|it| it.service == service);
@@ -104,7 +104,7 @@ pub fn is_never_ready(model: &Model, service: ServiceId, version: u32) -> bool {
 }
 
 /// The earlier versions of a service that do not differ from this one.
-pub fn equal_versions(model: &Model, service: ServiceId, version: u32) -> Vec<u32> {
+pub fn earlier_equal_versions(model: &Model, service: ServiceId, version: u32) -> Vec<u32> {
     let content = |version: u32| {
         let found = model
             .revisions
@@ -126,7 +126,7 @@ pub fn equal_versions(model: &Model, service: ServiceId, version: u32) -> Vec<u3
 }
 
 /// How many times its number of instances a service may have at once by the deployments up to a time.
-pub fn instance_sets(model: &Model, service: ServiceId, until: clock::Instant) -> u32 {
+pub fn max_instance_sets(model: &Model, service: ServiceId, until: clock::Instant) -> u32 {
     let it = &model.services[service];
     let own = model
         .deployments

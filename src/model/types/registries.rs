@@ -88,7 +88,7 @@ pub fn phantom_clients(model: &Model, registry: Option<ServiceId>) -> u32 {
 }
 
 /// The services on whose instances others depend without a call: registries, brokers and voters.
-pub fn infrastructure(model: &Model) -> impl Iterator<Item = ServiceId> {
+pub fn infrastructure_services(model: &Model) -> impl Iterator<Item = ServiceId> {
     let brokers = model.queues.iter().filter_map(|queue| queue.broker);
     let voters =
         (0..model.services.len()).filter_map(|service| model.services[service].failover_voters());

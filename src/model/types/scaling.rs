@@ -23,7 +23,7 @@ impl Source {
     }
 
     /// What the requests of a source without a [`rate`](Self::rate) do, such as "come all at once".
-    pub fn without_rate(&self) -> &'static str {
+    pub fn why_no_rate(&self) -> &'static str {
         match self {
             Self::Poisson(_) | Self::Deterministic(_) | Self::Renewal(_) | Self::Mmpp(_) => {
                 "never arrive"

@@ -180,8 +180,13 @@ impl Scheduler {
         self.zones[zone].nodes[node as usize].instances
     }
 
-    /// What they request together: thousandths of a core, and bytes.
-    pub fn requested(&self, (zone, node): NodePlace) -> [u64; 2] {
-        self.zones[zone].nodes[node as usize].taken
+    /// The thousandths of a core that they request together.
+    pub fn requested_millicores(&self, (zone, node): NodePlace) -> u64 {
+        self.zones[zone].nodes[node as usize].taken[0]
+    }
+
+    /// The memory that they request together.
+    pub fn requested_bytes(&self, (zone, node): NodePlace) -> u64 {
+        self.zones[zone].nodes[node as usize].taken[1]
     }
 }

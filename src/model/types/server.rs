@@ -98,7 +98,7 @@ impl Contention {
     }
 
     /// The number of requests from which on more of them get less done; infinite without `beta`.
-    pub fn peak(self) -> f64 {
+    pub fn peak_concurrency(self) -> f64 {
         ((1.0 - self.alpha) / self.beta).sqrt()
     }
 }

@@ -67,7 +67,7 @@ pub struct PeriodicJob {
 
 impl Service {
     /// The number of requests for which an instance can compute at the same time.
-    pub fn at_once(&self) -> u32 {
+    pub fn max_computing(&self) -> u32 {
         let each = self.server.batching.map_or(1, |batching| batching.max_size);
         self.workers.saturating_mul(each)
     }

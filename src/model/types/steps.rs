@@ -202,8 +202,8 @@ impl Step {
         }
     }
 
-    /// The same lists, to change them. For `per`, they are those of its step.
-    pub fn inner_mut(&mut self) -> Vec<&mut Vec<Step>> {
+    /// The lists within this step, or within the step of its `per`, to which steps can be added.
+    pub fn step_lists_mut(&mut self) -> Vec<&mut Vec<Step>> {
         match self {
             Self::Parallel { branches, .. } => branches.iter_mut().collect(),
             Self::Choose(alternatives) => alternatives.iter_mut().map(|(_, steps)| steps).collect(),
@@ -222,7 +222,7 @@ impl Step {
             Self::If {
                 then, otherwise, ..
             } => vec![then, otherwise],
-            Self::Per { step, .. } => step.inner_mut(),
+            Self::Per { step, .. } => step.step_lists_mut(),
             other => {
                 debug_assert!(other.inner().is_empty());
                 Vec::new()

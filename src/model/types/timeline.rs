@@ -141,7 +141,7 @@ pub fn fault_events(model: &Model) -> impl Iterator<Item = (&Fault, Event)> {
 }
 
 /// Whether a model has events besides those of its load.
-pub fn has_faults(model: &Model) -> bool {
+pub fn has_disturbances(model: &Model) -> bool {
     timeline(model).iter().any(|event| !event.id.is_load())
 }
 

@@ -88,7 +88,7 @@ impl Consumers {
         let groups = queue.consumers.iter().map(|consumer| {
             let service = &model.services[consumer.service];
             let per_instance = match service.threading {
-                Threading::Blocking => out.min(service.at_once().into()),
+                Threading::Blocking => out.min(service.max_computing().into()),
                 Threading::Async => out,
             };
             Group {
@@ -104,7 +104,7 @@ impl Consumers {
     pub(crate) fn with_a_worker(&self, model: &Model) -> u64 {
         let groups = self.0.iter().map(|it| {
             let service = &model.services[it.service];
-            let each = it.per_instance.min(service.at_once().into());
+            let each = it.per_instance.min(service.max_computing().into());
             it.in_all.min(each * u64::from(service.max_instances()))
         });
         groups.min().unwrap_or(0)

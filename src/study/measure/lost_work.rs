@@ -6,7 +6,7 @@ use crate::measure::figures::queue::delay_slos;
 use clock::Duration;
 use itertools::Itertools;
 use model::{LatencyQuantile, Model};
-use model::{far_above, mean_time_ns};
+use model::{late_without_slo_after, rough_idle_time_ns};
 
 /// The highest SLO for the slowest requests or messages. That for the median says nothing about a single one.
 pub(crate) fn tail_limit(slos: &[(LatencyQuantile, Duration)]) -> Option<Duration> {
@@ -18,7 +18,8 @@ pub(crate) fn tail_limit(slos: &[(LatencyQuantile, Duration)]) -> Option<Duratio
 
 /// The latency above which a request of this workload is late.
 pub(crate) fn request_limit(model: &Model, workload: usize) -> Duration {
-    let idle = || far_above(mean_time_ns(model, model.workloads[workload].target));
+    let idle =
+        || late_without_slo_after(rough_idle_time_ns(model, model.workloads[workload].target));
     tail_limit(&model.slo.of_workload(workload).latency).unwrap_or_else(idle)
 }
 
@@ -29,8 +30,9 @@ pub(crate) fn message_limit(model: &Model, queue: usize) -> Duration {
         let handlers = queue
             .consumers
             .iter()
-            .map(|target| mean_time_ns(model, *target));
-        far_above(handlers.fold(0.0, f64::max)).saturating_add(queue.poll_every.unwrap_or_default())
+            .map(|target| rough_idle_time_ns(model, *target));
+        late_without_slo_after(handlers.fold(0.0, f64::max))
+            .saturating_add(queue.poll_every.unwrap_or_default())
     })
 }
 

@@ -43,7 +43,7 @@ impl Load {
             let first = &model.workloads[wanted[0]];
             return Err(StudyError::NoRate {
                 workload: first.name.clone(),
-                source_kind: first.source.without_rate(),
+                source_kind: first.source.why_no_rate(),
             });
         }
         let own: f64 = rated.iter().map(|(_, rate)| rate).sum();

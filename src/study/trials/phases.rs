@@ -242,7 +242,7 @@ impl Lost {
             .flat_map(|place| model.instances_at(place));
         let lost = Vec::from_iter(lost.map(|(service, ..)| service));
         let is_hit = |id| lost.contains(&id);
-        let awaits_all = awaits_all_services || model::infrastructure(model).any(is_hit);
+        let awaits_all = awaits_all_services || model::infrastructure_services(model).any(is_hit);
         let awaited = (0..model.services.len()).filter(|id| awaits_all || is_hit(*id));
         let noticing = awaited
             .map(|id| Timers::of(model, id).reaction)

@@ -22,7 +22,7 @@ use crate::trials::simulator::{Simulated, Simulator};
 use clock::{Duration, Instant};
 use cluster::EndReason;
 use model::Model;
-use model::has_faults;
+use model::has_disturbances;
 use std::borrow::Cow;
 use std::sync::{Mutex, OnceLock, PoisonError};
 
@@ -137,7 +137,7 @@ impl<'a> Variant<'a> {
             Some(format!("replication {}: {cut}", run.replication))
         });
         let warnings = Vec::from_iter(self.warnings.iter().cloned().chain(cut));
-        if warnings.is_empty() && !self.runs.is_empty() && !has_faults(&self.model) {
+        if warnings.is_empty() && !self.runs.is_empty() && !has_disturbances(&self.model) {
             let sample = self.sample();
             return sample.short_warm_ups(&self.model, &sample.tally.timeline);
         }
@@ -257,7 +257,7 @@ impl<'a> Variant<'a> {
         if self.is_single {
             simulator.expect_single();
         }
-        if !(simulator.single || self.wanted.has_cascade && has_faults(&self.model)) {
+        if !(simulator.single || self.wanted.has_cascade && has_disturbances(&self.model)) {
             let resources = self.wanted.needs_windows(|| self.metrics());
             simulator.windowed = Windowed {
                 requests: requests || self.has_timeline,

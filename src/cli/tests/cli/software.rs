@@ -57,7 +57,7 @@ fn a_run_warns_only_where_a_preset_differs_from_its_software() {
         ),
     ] {
         let sets = [preset, trigger, remedy];
-        let warnings = [1, 2, 3].map(|count| model::lint_effects(&shop(&sets[..count])));
+        let warnings = [1, 2, 3].map(|count| model::lint_for_runs(&shop(&sets[..count])));
         assert_eq!(warnings.each_ref().map(Vec::len), [0, 1, 0], "{preset}");
         assert!(model::is_advisory(&warnings[1][0]));
         assert!(model::is_about_preset(&warnings[1][0]));

@@ -66,7 +66,7 @@ pub(crate) fn faults(
     let mut faults = Vec::new();
     for (number, fault) in (0..).zip(&model.faults) {
         let has_clocks = matches!(fault.when, Occurrence::Renewal { each: Some(_), .. });
-        for kind in fault.by_clock(model) {
+        for kind in fault.kinds_by_clock(model) {
             let place = kind.place();
             let name = match place.filter(|_| has_clocks) {
                 Some(place) => format!("faults.{number}.{}", place.label(model)),

@@ -20,7 +20,7 @@ pub(in crate::core) fn is_tracked(model: &Model, number: usize) -> bool {
     });
     is_followed
         || model.has_step(number, |step| matches!(step, Step::Per { .. }))
-        || model.may_lack_memory(number)
+        || model.may_run_out_of_memory(number)
         || model.services[number].lifecycle.recycle.is_some()
         || service.standby.is_some()
 }
@@ -89,7 +89,7 @@ impl Held {
                     model.services[it]
                         .server
                         .memory
-                        .filter(|_| model.may_lack_memory(it))
+                        .filter(|_| model.may_run_out_of_memory(it))
                 })
                 .collect(),
             recycle: services

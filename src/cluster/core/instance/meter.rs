@@ -42,7 +42,7 @@ pub(in crate::core) fn is_needed(model: &Model, number: usize) -> bool {
     let may_differ = is_slowed
         || has_partitions
         || is_routed
-        || model.is_drained(number)
+        || model.is_ever_drained(number)
         || model.services[number].balancing.custom.as_ref().is_some()
         || service.balancing.shard_size.is_some()
         || service.balancing.connections.is_some()

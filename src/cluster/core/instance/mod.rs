@@ -251,7 +251,7 @@ pub(super) fn instances(model: &Model, placed: &Placed) -> Table<SlotId, Instanc
     for (number, service) in model.services.iter().enumerate() {
         let is_plain_service = paths::is_plain_service(model, number);
         let has_meters = meter::is_needed(model, number);
-        let (needs_room, shares_cores) = (model.needs_room(number), model.shares_cores(number));
+        let (needs_room, shares_cores) = (model.needs_room(number), model.may_share_cores(number));
         let revisions = model.revisions.iter().filter(|it| it.service == number);
         let mut versions = revisions.map(|it| &it.settings).chain([service]);
         let may_drop = versions.any(|it| it.server.abandoned != Abandoned::Serve);
@@ -368,7 +368,7 @@ pub(super) fn services(model: &Model) -> Vec<ServiceState> {
             || model.services[number].balancing.grpc().is_some()
             || model.services[number].balancing.is_envoy()
                 && service.balancing.outlier_ejection.is_some()
-            || model.is_drained(number)
+            || model.is_ever_drained(number)
             || service.autoscale.is_some()
             || model.services[number].lifecycle.recycle.is_some()
             || model::disruptions_of(model, number).next().is_some()

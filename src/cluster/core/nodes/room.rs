@@ -149,14 +149,14 @@ impl Core {
     }
 
     fn count_requests(&mut self, node: usize) {
-        let requested = self.nodes.scheduler.requested(self.nodes.list[node].place);
+        let (scheduler, place) = (&self.nodes.scheduler, self.nodes.list[node].place);
         if let Some(counters) = self.reporter.counters.nodes.get_mut(node) {
             counters
                 .requested_cpu
-                .set(self.now.as_nanos(), requested[0]);
+                .set(self.now.as_nanos(), scheduler.requested_millicores(place));
             counters
                 .requested_memory
-                .set(self.now.as_nanos(), requested[1]);
+                .set(self.now.as_nanos(), scheduler.requested_bytes(place));
         }
     }
 }

@@ -73,7 +73,7 @@ fn without_transactions(steps: &mut Vec<Step>) {
     steps.retain(|step| !matches!(step, Step::Transaction(_) | Step::Publish(_)));
     steps
         .iter_mut()
-        .flat_map(Step::inner_mut)
+        .flat_map(Step::step_lists_mut)
         .for_each(without_transactions);
 }
 
@@ -82,7 +82,7 @@ fn guard(steps: &mut [Step], bare: PolicyId) {
         if let Step::Call { policy, .. } = step {
             policy.get_or_insert(bare);
         }
-        for inner in step.inner_mut() {
+        for inner in step.step_lists_mut() {
             guard(inner, bare);
         }
     }

@@ -51,7 +51,7 @@ fn add(text: &str, builder: &mut Builder) -> Result<(), ParseError> {
     for event in Parser::new_from_str_with_options(text, options) {
         let (event, span) = event.map_err(|error| {
             let end = error.marker().byte_offset().unwrap_or(understood);
-            let found = model::syntax_cause(text, understood, end.max(understood));
+            let found = model::likely_syntax_error(text, understood, end.max(understood));
             let (line, why) = found.unwrap_or_else(|| {
                 let info = error.info();
                 let is_quoting = info.contains("character") || info.contains("anchor");
@@ -68,7 +68,7 @@ fn add(text: &str, builder: &mut Builder) -> Result<(), ParseError> {
         understood = span.byte_range().map_or(understood, |range| range.start);
         if let Event::Scalar(word, ScalarStyle::Plain, ..) = &event
             && is_lost_key(text, understood, word)
-            && let Some((line, message)) = model::syntax_cause(text, understood, understood)
+            && let Some((line, message)) = model::likely_syntax_error(text, understood, understood)
         {
             return Err(ParseError { line, message });
         }

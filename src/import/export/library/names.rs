@@ -22,7 +22,7 @@ pub fn native_name(preset: &str, key: &str) -> Option<&'static str> {
     }
     if preset == "eureka" {
         // The schema describes each key by its property.
-        let keys = &model::definitions()["EurekaShape"]["properties"];
+        let keys = &model::schema_definitions()["EurekaShape"]["properties"];
         return keys[key.strip_prefix("discovery.")?]["description"]
             .as_str()?
             .strip_prefix('`')?

@@ -28,11 +28,11 @@ static SCHEMA: LazyLock<(Json, Map<String, Json>)> = LazyLock::new(|| {
 /// `window` or a `budget`, must be set as a whole. A key is absent if no value can say what it does, as for an
 /// unlimited `max_wait`. A layer with an `implementation` is as it is written.
 pub fn effective_layers(loaded: &Loaded, policy: &str) -> Option<Json> {
-    layers_in(&loaded.model, &loaded.sources, policy)
+    effective_layers_in(&loaded.model, &loaded.sources, policy)
 }
 
 /// As [`effective_layers`], for a model and its sources.
-pub fn layers_in(model: &Model, sources: &Sources, policy: &str) -> Option<Json> {
+pub fn effective_layers_in(model: &Model, sources: &Sources, policy: &str) -> Option<Json> {
     let mut policies = model.policies.iter();
     let resolved = &policies.find(|known| known.name == policy)?.config.layers;
     let written = value_at(sources.tree.as_ref()?, &format!("policies.{policy}"))?;

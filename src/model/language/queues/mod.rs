@@ -251,7 +251,7 @@ pub(crate) fn prefetch_for_later_workers(
             });
             let grown = own.filter(|it| it.settings.workers > model.services[it.service].workers);
             queue.prefetch = grown
-                .map(|it| it.settings.at_once())
+                .map(|it| it.settings.max_computing())
                 .fold(queue.prefetch, u32::max);
         }
     }
@@ -423,7 +423,7 @@ fn resolve_broker(word: &Spanned<String>, names: &Names, cx: &mut Reader<'_>) ->
 /// The most messages that an instance of any of the consumers can work on at once.
 fn workers(consumers: &[Target], services: &[Service]) -> u32 {
     let services = consumers.iter().filter_map(|c| services.get(c.service));
-    services.map(Service::at_once).max().unwrap_or(1)
+    services.map(Service::max_computing).max().unwrap_or(1)
 }
 
 fn resolve_redelivery(shape: RedeliveryShape, cx: &mut Reader<'_>) -> Redelivery {

@@ -7,7 +7,7 @@ use crate::language::quantity::{
 use crate::language::reader::{List, Reader};
 use crate::language::shape::{record, words};
 use crate::types::{
-    Autoscale, Distribution, Nodes, ScaleBehavior, ScaleChange, ScaleMetric, ScalePolicy,
+    Autoscale, Distribution, NodeSupply, ScaleBehavior, ScaleChange, ScaleMetric, ScalePolicy,
     ScaleRules, ScaleSelect, ScaleTarget,
 };
 use clock::Duration;
@@ -220,7 +220,7 @@ pub(super) fn resolve_autoscale(
         starts_at_zero: instances == 0,
         zero_interval: shape.poll_every.map(|interval| interval.0),
         idle: shape.idle.map_or(cooldown, |idle| idle.value),
-        nodes: shape.node_startup.map(|startup| Nodes {
+        nodes: shape.node_startup.map(|startup| NodeSupply {
             room: instances + shape.spare.map_or(0, |spare| spare.0),
             startup: startup.value,
         }),

@@ -4,7 +4,7 @@ mod implied;
 
 pub use implied::effective_value;
 
-use crate::{CANCELS, ModelPath, Role, definitions};
+use crate::{CANCELS, ModelPath, Role, schema_definitions};
 use serde_json::{Value, json};
 use std::sync::LazyLock;
 
@@ -44,7 +44,7 @@ pub fn keys_within<'v>(owner: &str, value: &'v Value) -> Vec<Key<'v>> {
         block: value,
         step: None,
         preset: None,
-        schema: owner.split('.').fold(&definitions()["Root"], below),
+        schema: owner.split('.').fold(&schema_definitions()["Root"], below),
         role: None,
     };
     let mut walk = Walk {
@@ -56,15 +56,15 @@ pub fn keys_within<'v>(owner: &str, value: &'v Value) -> Vec<Key<'v>> {
 }
 
 /// The forms that a value may have, each with the name of its type.
-pub fn forms(schema: &'static Value) -> Vec<(&'static str, &'static Value)> {
+pub fn forms_in_schema(schema: &'static Value) -> Vec<(&'static str, &'static Value)> {
     if let Some((_, name)) = schema["$ref"].as_str().and_then(|to| to.rsplit_once('/')) {
-        let inner = forms(&definitions()[name]).into_iter();
+        let inner = forms_in_schema(&schema_definitions()[name]).into_iter();
         return inner
             .map(|(own, form)| (if own.is_empty() { name } else { own }, form))
             .collect();
     }
     match schema["oneOf"].as_array() {
-        Some(all) => all.iter().flat_map(forms).collect(),
+        Some(all) => all.iter().flat_map(forms_in_schema).collect(),
         None => vec![("", schema)],
     }
 }
@@ -90,13 +90,13 @@ fn below(schema: &'static Value, key: &str) -> &'static Value {
             &form["items"],
         ]
     };
-    let mut all = forms(schema).into_iter().flat_map(inner);
+    let mut all = forms_in_schema(schema).into_iter().flat_map(inner);
     all.find(|inner| inner.is_object()).unwrap_or(&Value::Null)
 }
 
 /// The `preset` of a form that belongs to a single one, and so has its defaults.
 fn only_preset(form: &'static Value) -> Option<&'static Value> {
-    match forms(&form["properties"]["preset"])[..] {
+    match forms_in_schema(&form["properties"]["preset"])[..] {
         [(_, only)] if form["required"][0] == "preset" => only.get("const"),
         _ => None,
     }
@@ -157,7 +157,7 @@ impl<'v> Walk<'_, 'v> {
             .iter()
             .any(|inner| inner.role.is_some());
         if has_roles_within
-            && forms(key.schema)
+            && forms_in_schema(key.schema)
                 .iter()
                 .all(|(_, form)| form.get("const").is_none())
         {
@@ -172,7 +172,7 @@ impl<'v> Walk<'_, 'v> {
             Some(Value::Array(items)) => self.list(outer, items),
             // A word that may have settings has their defaults.
             Some(Value::String(word)) => {
-                let mut settings = forms(outer.schema)
+                let mut settings = forms_in_schema(outer.schema)
                     .into_iter()
                     .map(|(_, form)| &form["properties"][word]);
                 if let Some(schema) = settings.find(|schema| schema.is_object()) {
@@ -189,7 +189,7 @@ impl<'v> Walk<'_, 'v> {
                         && entries.keys().all(has)
                         && only_preset(form).is_none_or(|only| *only == map["preset"])
                 };
-                match forms(outer.schema).into_iter().find(fits) {
+                match forms_in_schema(outer.schema).into_iter().find(fits) {
                     Some(form) if form.1["properties"].is_object() => {
                         self.record(outer.clone(), map, form)
                     }

@@ -20,7 +20,7 @@ use crate::lint::outages::Outages;
 use crate::lint::tails::Tail;
 use crate::lint::timeouts::{gets_deadline, patience_ns, timeout_ns};
 use crate::types::{Abandoned, Service, ServiceId, Source, Threading};
-use crate::{CallKind, Caller, far_above};
+use crate::{CallKind, Caller, late_without_slo_after};
 use clock::Duration;
 use policy::config::LayerConfig;
 use std::cell::LazyCell;
@@ -119,7 +119,8 @@ pub(super) fn check(
             let (mut timeout, mut busy, mut attempts) = (0.0_f64, 0.0, 1);
             for &(site, endpoint) in &calls.sites {
                 let (call, usual) = (&graph.sites[site], answers.attempt[site].typical);
-                let generous = round_up(far_above(usual).as_nanos() as f64).as_nanos() as f64;
+                let generous =
+                    round_up(late_without_slo_after(usual).as_nanos() as f64).as_nanos() as f64;
                 // However impatient callers are, a healthy call must not time out.
                 timeout = timeout
                     .max(generous.min(MAX_SHARE * patience[endpoint]))

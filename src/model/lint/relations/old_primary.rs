@@ -19,7 +19,7 @@ use crate::lint::graph::Graph;
 use crate::lint::timeouts::timeout_ns;
 use crate::syntax::set::Set;
 use crate::types::{Model, ServiceId};
-use crate::{far_above, mean_time_ns};
+use crate::{late_without_slo_after, rough_idle_time_ns};
 use clock::Duration;
 
 pub(super) const READ_ONLY: Rule = Rule {
@@ -100,8 +100,8 @@ pub(super) fn check(graph: &Graph<'_>) -> Vec<Conflict> {
                 // Otherwise the calls that are under way keep their workers forever.
                 let times = graph.endpoints[graph.endpoints_of(id)]
                     .iter()
-                    .map(|handler| mean_time_ns(model, handler.target));
-                let timeout = round_up(far_above(times.fold(0.0, f64::max)).as_nanos() as f64);
+                    .map(|handler| rough_idle_time_ns(model, handler.target));
+                let timeout = round_up(late_without_slo_after(times.fold(0.0, f64::max)).as_nanos() as f64);
                 conflict.help = format!(
                     "give all calls to `{}` a `timeout` of {timeout}, and {}",
                     service.name, conflict.help

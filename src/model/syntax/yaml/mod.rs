@@ -20,7 +20,7 @@ pub(crate) const MAX_DEPTH: usize = 200;
 /// The likely cause of a syntax error, with its line, counted from 1, and what to do. It is looked for from the byte
 /// `from`, up to which a parser understood the text, to the byte `to`, where it gave up. It quotes no value, as the
 /// files of other tools may have secrets.
-pub fn syntax_cause(text: &str, from: usize, to: usize) -> Option<(usize, String)> {
+pub fn likely_syntax_error(text: &str, from: usize, to: usize) -> Option<(usize, String)> {
     let cause = causes::find(text, from, text.floor_char_boundary(to))?;
     let line = text[..cause.start].matches('\n').count() + 1;
     if cause.quotes_value {

@@ -1,7 +1,9 @@
 //! The list of call sites, and the mean times of endpoints.
 
 use super::*;
-use stormglass_model::{CallKind, Caller, call_sites, calls_behind, mean_time_ns, written_calls};
+use stormglass_model::{
+    CallKind, Caller, call_sites, calls_behind, rough_idle_time_ns, written_calls,
+};
 
 const SHOP: &str = "
 policies: {step: [timeout: 1s], spare: [fallback: {call: db.spare}]}
@@ -90,7 +92,7 @@ fn a_mean_time_follows_the_structure_of_the_steps() {
         ("wait: 1ms, fail: 50%, call: web.get", 1.0),
     ] {
         let model = with_steps(&format!("[{steps}]")).model;
-        let time = mean_time_ns(&model, model.workloads[0].target);
+        let time = rough_idle_time_ns(&model, model.workloads[0].target);
         assert_eq!(time, milliseconds * 1e6, "{steps}");
     }
 }

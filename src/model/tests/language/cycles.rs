@@ -1,6 +1,6 @@
 //! Work that goes round through queues and fallbacks, and runs with billions of events.
 
-use stormglass_model::{lint_effects, read};
+use stormglass_model::{lint_for_runs, read};
 
 /// The errors of a model with these endpoints of `s`, or else the warnings that a run repeats; and whether it is valid.
 fn said(endpoints: &str, more: &str) -> (bool, Vec<String>) {
@@ -12,7 +12,7 @@ workloads: {{users: {{target: s.a, arrivals: {{poisson: {{rate: 20/s}}}}}}}}
 {more}"
     );
     let (is_valid, found) = match read(&text, "m.yaml", &(), &[]) {
-        Ok(loaded) => (true, lint_effects(&loaded)),
+        Ok(loaded) => (true, lint_for_runs(&loaded)),
         Err(report) => (false, report.diagnostics().to_vec()),
     };
     (

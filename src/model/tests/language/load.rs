@@ -19,9 +19,9 @@ fn the_whole_mix_is_scaled() {
     let at = |load| read(&mix(load, [7, 1, 3], 5), "model.yaml", &(), &[]).unwrap();
     let (times, rate) = (at("load: 3x"), at("load: 40/s"));
     assert_eq!(times.model, model(&mix("", [21, 3, 9], 15)));
-    assert!(unscaled(&times).is_empty());
+    assert!(unscaled_load_warnings(&times).is_empty());
     assert_eq!(rate.model, model(&mix("", [28, 4, 12], 5)));
-    let left = unscaled(&rate);
+    let left = unscaled_load_warnings(&rate);
     assert!(left.len() == 1 && left[0].line().contains("`c` come from users"));
 }
 

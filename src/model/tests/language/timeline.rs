@@ -3,7 +3,7 @@
 use super::SHELF;
 use clock::Instant;
 use proptest::prelude::*;
-use stormglass_model::{Event, EventId, has_faults, timeline, without_faults};
+use stormglass_model::{Event, EventId, has_disturbances, timeline, without_faults};
 use stormglass_model::{Loaded, Model, Set, Source, read};
 
 const SYSTEM: &str = "
@@ -156,5 +156,5 @@ fn without_faults_only_the_load_is_left() {
     let model = loaded(&text, &[]).model;
     let calm = loaded(&text, &without_faults(&model)).model;
     assert_eq!(starts(&calm), [45, 46, 120].map(Some));
-    assert!(has_faults(&model) && !has_faults(&calm));
+    assert!(has_disturbances(&model) && !has_disturbances(&calm));
 }

@@ -4,7 +4,7 @@
 
 use super::signal::Signal;
 use crate::diagnosis::content::diagnosis::Side;
-use model::{LIMIT, STEP, definitions, forms};
+use model::{LIMIT, STEP, forms_in_schema, schema_definitions};
 use serde::Deserialize;
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -73,7 +73,7 @@ type Declarations = BTreeMap<String, Vec<&'static Value>>;
 
 pub(crate) fn declarations() -> Declarations {
     let mut found = Declarations::new();
-    for (section, schema) in definitions()["Root"]["properties"]
+    for (section, schema) in schema_definitions()["Root"]["properties"]
         .as_object()
         .into_iter()
         .flatten()
@@ -91,7 +91,7 @@ fn add(found: &mut Declarations, block: &str, id: &str, schema: &'static Value) 
         return;
     }
     known.push(schema);
-    for (name, form) in forms(schema)
+    for (name, form) in forms_in_schema(schema)
         .into_iter()
         .filter(|(name, _)| *name != "DistributionShape")
     {

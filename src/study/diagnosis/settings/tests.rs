@@ -1,7 +1,7 @@
 //! The declared limits against the schema of the language.
 
 use super::declared::{USES, declarations};
-use model::forms;
+use model::forms_in_schema;
 use serde_json::Value;
 use std::collections::BTreeSet;
 
@@ -39,7 +39,7 @@ fn ids(list: &str) -> impl Iterator<Item = String> {
 }
 
 fn takes_a_quantity(schema: &'static Value) -> bool {
-    forms(schema).into_iter().any(|(name, form)| {
+    forms_in_schema(schema).into_iter().any(|(name, form)| {
         ["Duration", "Rate", "Ratio", "Bytes"].contains(&name)
             || form["type"] == "integer"
             || form["type"] == "number"

@@ -5,7 +5,7 @@ use super::events::written_events;
 use crate::record::limits::{Limit, Limits, Origin, file_name, short_location};
 use crate::record::{RunRecord, edge};
 use itertools::{Itertools, chain};
-use model::{Key, call_sites, effective_value, forms, keys_within, pool_conflicts};
+use model::{Key, call_sites, effective_value, forms_in_schema, keys_within, pool_conflicts};
 use model::{Model, Sources, parse_quantity};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
@@ -162,7 +162,7 @@ fn event_of(path: &str) -> Option<&str> {
 
 /// Whether a key has one of its words, and not its default.
 fn is_choice(key: &Key<'_>, value: &Value) -> bool {
-    let mut words = forms(key.schema).into_iter();
+    let mut words = forms_in_schema(key.schema).into_iter();
     *value != "none"
         && *value != key.schema["default"]
         && words.any(|(_, form)| form["const"] == *value)
@@ -173,7 +173,7 @@ fn limit(sources: &Sources, (owner, places): (&str, &[String]), key: &Key<'_>) -
     let value = key.value.filter(|_| is_limit(&key.id))?;
     let has_amount = match value {
         Value::Bool(is_on) => *is_on || !key.id.starts_with("step."),
-        Value::Object(kinds) => forms(key.schema).iter().any(|(name, form)| {
+        Value::Object(kinds) => forms_in_schema(key.schema).iter().any(|(name, form)| {
             *name == "DistributionShape"
                 && kinds
                     .keys()

@@ -29,7 +29,7 @@ impl Combined<'_> {
             let settings = QueueSettings {
                 consumers: consumers.clone().map(|it| it.name.clone()).collect(),
                 partitions: (queue.sharing != Sharing::Competing).then_some(queue.partitions),
-                is_prefetch_low: consumers.any(|it| queue.prefetch < it.at_once()),
+                is_prefetch_low: consumers.any(|it| queue.prefetch < it.max_computing()),
                 is_fair: queue.is_fair,
                 has_weight: queue.weight.is_some(),
             };

@@ -199,7 +199,7 @@ pub(super) fn of_services(t: &mut Table<Service>) {
     })
     .help("Share of its compute time in which it waited for a core of the node; `utilization` includes this");
     t.from(first).only("on nodes with `cores`", |parts, s| {
-        parts.model.shares_cores(s)
+        parts.model.may_share_cores(s)
     });
     t.label("cpu.neighbour", "string", |parts, first, s| {
         Some(name(parts, neighbour(first, s)?))

@@ -38,7 +38,7 @@ impl<'a> ModelParts<'a> {
         Self {
             model,
             can_crash: can_crash(model),
-            has_faults: model::has_faults(model),
+            has_faults: model::has_disturbances(model),
             exposure: OnceLock::new(),
             edges: edges.clone().map(name).collect(),
             bulkheads: edges.map(|edge| Slots::of(model, edge)).collect(),

@@ -417,7 +417,7 @@ fn restarts(t: &mut Table<Service>) {
     })
     .help("The most memory that one instance used, as a share of its limit");
     t.from(first).only("if requests take `memory`", |parts, s| {
-        parts.model.may_lack_memory(s)
+        parts.model.may_run_out_of_memory(s)
     });
 }
 

@@ -42,7 +42,7 @@ impl Recurring {
             let Occurrence::Renewal { mtbf, mttr, .. } = &fault.when else {
                 return None;
             };
-            let clocks = fault.by_clock(model).len();
+            let clocks = fault.kinds_by_clock(model).len();
             if clocks == 0 {
                 return None;
             }

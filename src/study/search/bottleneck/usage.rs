@@ -197,10 +197,10 @@ fn of_contention(service: &Service, variant: &Variant<'_>) -> Option<Usage> {
     let contention = service
         .server
         .contention
-        .filter(|it| it.peak() < service.cores())?;
+        .filter(|it| it.peak_concurrency() < service.cores())?;
     let at_once = variant.mean(Figure::Utilization.of(service))? * service.cores();
     let speed = |requests: f64| requests / contention.slowdown(requests.max(1.0));
-    let peak = contention.peak().max(1.0);
+    let peak = contention.peak_concurrency().max(1.0);
     let used = speed(at_once.min(peak)) / speed(peak);
     Some(Usage::of_limit(service, Limit::Contention, used))
 }

@@ -132,7 +132,7 @@ fn are_alike(model: &Model, at: ServiceId) -> bool {
         let consumes = queue.consumers.iter().any(|target| target.service == at);
         consumes && queue.sharing != Sharing::Competing
     });
-    let is_infrastructure = model::infrastructure(model).any(|used| used == at);
+    let is_infrastructure = model::infrastructure_services(model).any(|used| used == at);
     let is_even = matches!(
         balancer,
         BalancerConfig::Random

@@ -25,7 +25,7 @@ pub(super) fn entries(Loaded { model, sources }: &Loaded) -> Vec<(Entry, bool)> 
         };
         let recurs = rate.is_some();
         let rate = rate.unwrap_or_else(|| Rate::guessed(key));
-        for kind in fault.by_clock(model) {
+        for kind in fault.kinds_by_clock(model) {
             let mut entry = of_fault(model, &kind, &fault.when, &keys);
             entry.rates.push(rate.clone());
             entries.push((entry, recurs));

@@ -6,7 +6,7 @@ use crate::measure::topology::topology;
 use crate::record::Topology;
 use crate::trials::changed::changed_paths;
 use itertools::{Itertools, chain};
-use model::{Caller, Event, EventId, call_sites, offered};
+use model::{Caller, Event, EventId, call_sites, peak_offered_rate};
 use model::{Loaded, Model, Set, Source, Workload};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -101,7 +101,7 @@ fn load(model: &Model, Workload { name, source, .. }: &Workload) -> String {
         Source::Poisson(rates) | Source::Deterministic(rates) if rates.0.len() > 1 => "up to ",
         _ => "",
     };
-    match (source, offered(source, model.run.duration)) {
+    match (source, peak_offered_rate(source, model.run.duration)) {
         (Source::Closed { users, .. }, _) => {
             format!("`{name}` has {} users.", count((*users).into()))
         }

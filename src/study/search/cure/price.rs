@@ -38,7 +38,7 @@ impl Hardware {
             hardware.size += f64::from(always) + HALF * f64::from(added - always);
             let (before, after) = most_grown(old, new, at);
             // On a node with cores, the node is what is paid for.
-            let is_priced = !old.shares_cores(at) && !sharing.contains(&before.name);
+            let is_priced = !old.may_share_cores(at) && !sharing.contains(&before.name);
             let cores =
                 (stated_cores(after) - stated_cores(before)).max(0.0) * f64::from(is_priced);
             let growth = cores / stated_cores(before);

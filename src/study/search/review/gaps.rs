@@ -168,7 +168,7 @@ pub(super) fn commands(
     let has_zones = own.model.zones.len() > 1;
     let place = if has_zones { "zone" } else { "instance" };
     let place = plan.survive.map_or(place, |place| place.name());
-    let calm = Vec::from_iter(model::has_faults(&own.model).then_some("--calm"));
+    let calm = Vec::from_iter(model::has_disturbances(&own.model).then_some("--calm"));
     let mut commands = vec![command("this review", "review", &options)];
     if Load::of(&own.model, None).is_ok() {
         commands.push(command("the capacity, more exactly", "capacity", &calm));

@@ -373,7 +373,7 @@ fn add_studies<'a>(
 ) -> Result<(), StudyError> {
     at_peak.begin(Part::Dependencies);
     let mut repeats_own = true;
-    if model::has_faults(&setup.own.model) {
+    if model::has_disturbances(&setup.own.model) {
         let (found, events) = own_faults(setup)?;
         (record.own_faults, repeats_own) = (found, events as f64 <= MAX_OWN_EVENTS * setup.effort);
     }

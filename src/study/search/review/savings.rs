@@ -253,7 +253,7 @@ impl<'a> Planner<'a> {
                         price(self.setup.own, service).map(|_| NotSizedReason::External)?
                     }
                     _ if !scales_out(model, id)
-                        || model::infrastructure(model).any(|used| used == id) =>
+                        || model::infrastructure_services(model).any(|used| used == id) =>
                     {
                         NotSizedReason::MayHoldData
                     }

@@ -74,7 +74,7 @@ pub(super) fn alternatives(
             .map(|it| (TIMES * it).min(threads));
         let used = ample.cores.get(at).copied();
         let used =
-            used.filter(|_| model.services[at].requests.cpu.is_some() && model.shares_cores(at));
+            used.filter(|_| model.services[at].requests.cpu.is_some() && model.may_share_cores(at));
         let request = |limit: Option<f64>| {
             let (path, most) = (path("requests.cpu"), limit.unwrap_or(node).min(node));
             used.map(|used| Request { path, used, most })
@@ -94,7 +94,7 @@ pub(super) fn alternatives(
 /// The services that share nodes, today and in the model that was found, in which they have this demand.
 pub(super) fn describe(today: &Loaded, best: &Loaded, demand: &Demand) -> Vec<Container> {
     let services = best.model.services.iter().enumerate();
-    let shared = services.filter(|(at, _)| best.model.shares_cores(*at));
+    let shared = services.filter(|(at, _)| best.model.may_share_cores(*at));
     let both = |of: &dyn Fn(&Loaded) -> Option<f64>| Cores {
         today: of(today),
         best: of(best),

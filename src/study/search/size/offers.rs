@@ -92,7 +92,9 @@ impl Running<'_> {
             knob.high = knob.low;
             knob.low = match knob.kind {
                 // The work of brokers and registries is not all simulated.
-                Kind::Instances(id) if model::infrastructure(self.model).any(|used| used == id) => {
+                Kind::Instances(id)
+                    if model::infrastructure_services(self.model).any(|used| used == id) =>
+                {
                     knob.high
                 }
                 Kind::Instances(id) => match &self.model.services[id].autoscale {
@@ -181,7 +183,7 @@ impl Running<'_> {
         let with_cores = |today: f64, cores: f64| {
             let mut sets = vec![set("cores", cores)];
             sets.extend((cores > workers).then(|| set("workers", cores)));
-            if model.shares_cores(supply.service) {
+            if model.may_share_cores(supply.service) {
                 // On shared nodes, it also needs the claim to these cores, and nodes that have them.
                 sets.extend(
                     model.services[supply.service]

@@ -96,7 +96,7 @@ impl<'a> Examiner<'a> {
             .iter()
             .map(|it| it.lifecycle.startup_steps.is_none() && !it.has_leader() && !has_data);
         let mut only_serves = Vec::from_iter(own);
-        for service in model::infrastructure(model) {
+        for service in model::infrastructure_services(model) {
             only_serves[service] = false;
         }
         let busiest = staged

@@ -114,7 +114,7 @@ fn resized(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use model::definitions;
+    use model::schema_definitions;
 
     /// Each kind of fault with its settings, and what changes in them at twice the size.
     const FAULTS: [(&str, &str, &[&str]); 12] = [
@@ -167,7 +167,7 @@ faults: [{{{fault}}}]"
 
     #[test]
     fn no_kind_of_fault_is_left_out() {
-        let keys = definitions()["FaultShape"]["properties"]
+        let keys = schema_definitions()["FaultShape"]["properties"]
             .as_object()
             .unwrap();
         let when = ["at", "for", "mtbf", "mttr", "each"];

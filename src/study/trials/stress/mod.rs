@@ -25,7 +25,7 @@ use crate::trials::regression::{Regression, Rules, Worse, regressions};
 use crate::trials::times::Times;
 use crate::trials::variant::Variant;
 use model::{Loaded, Set};
-use model::{has_faults, without_faults};
+use model::{has_disturbances, without_faults};
 use std::cell::OnceCell;
 
 const HARDER: [Stress; 2] = [Stress::HarderTriggers, Stress::MoreLoad];
@@ -207,7 +207,7 @@ impl<'a> StressTest<'a> {
         full: &[StressResult],
     ) -> Result<Vec<StressResult>, StudyError> {
         let mut row = Row::default();
-        for cell in full.iter().filter(|_| has_faults(&self.loaded.model)) {
+        for cell in full.iter().filter(|_| has_disturbances(&self.loaded.model)) {
             let (size, load) = cell.condition.factors();
             row.cells.extend(
                 self.scaled(fix, (size, IDLE_LOAD * load), Effort::IDLE)?

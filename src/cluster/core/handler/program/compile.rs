@@ -125,7 +125,7 @@ impl Program {
         numbers: &[PolicyId],
     ) {
         for StepSite { calls, .. } in &mut self.sites[first..] {
-            *calls = model.with_fallbacks_of(policies, calls[0].0, calls[0].1);
+            *calls = model.with_fallbacks_under(policies, calls[0].0, calls[0].1);
             for policy in calls.iter_mut().flat_map(|(_, policy)| policy) {
                 *policy = numbers.get(*policy).copied().unwrap_or(*policy);
             }

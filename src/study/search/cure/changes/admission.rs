@@ -43,7 +43,7 @@ fn share_of_capacity(site: &Site<'_>, service: ServiceId, share: f64) -> Amount 
 pub(super) fn concurrency_limit(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
     let service = &site.model.services[id];
     let busy = Amount::Count(
-        f64::from(service.at_once())
+        f64::from(service.max_computing())
             .min(8.0 * service.cores())
             .max(4.0),
     );

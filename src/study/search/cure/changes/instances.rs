@@ -22,7 +22,7 @@ pub(super) fn scale(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
     let service = &site.model.services[id];
     let workers = Amount::Count(service.workers.into());
     let rungs = match service.server.scheduling {
-        Scheduling::Fcfs if site.model.shares_cores(id) => return None,
+        Scheduling::Fcfs if site.model.may_share_cores(id) => return None,
         Scheduling::Fcfs => ladder(workers, MORE_HARDWARE, |new| {
             edit(
                 "scale",

@@ -5,7 +5,7 @@ use crate::search::catalogue::yaml;
 use crate::search::cure::amount::{Amount, with_times};
 use crate::search::is_within;
 use model::{Dimension, Loaded, Set};
-use model::{Key, ModelPath, Role, effective_layers, forms, keys_within, word};
+use model::{Key, ModelPath, Role, effective_layers, forms_in_schema, keys_within, word};
 use serde_json::Value;
 
 /// The amounts for a key that has none, or 0.
@@ -52,7 +52,7 @@ impl Setting {
     }
 
     pub(super) fn has_type(&self, wanted: &str) -> bool {
-        let mut all = forms(self.schema).into_iter();
+        let mut all = forms_in_schema(self.schema).into_iter();
         all.any(|(name, form)| name == wanted || form["type"] == wanted)
     }
 

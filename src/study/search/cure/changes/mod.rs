@@ -28,7 +28,7 @@ use crate::diagnosis::Effort;
 
 pub(crate) use keys::{Setting, policy_settings};
 use model::{Loaded, Model};
-use model::{conflicts, mean_time_ns};
+use model::{conflicts, rough_idle_time_ns};
 pub(super) use owner::values_within;
 use owner::{Owner, Part};
 use site::Site;
@@ -199,6 +199,8 @@ pub(crate) fn moved(
 
 /// The mean time of the slowest of these endpoints without load, roughly; at least a millisecond.
 fn usual_ms(model: &Model, targets: impl IntoIterator<Item = model::Target>) -> f64 {
-    let times = targets.into_iter().map(|own| mean_time_ns(model, own));
+    let times = targets
+        .into_iter()
+        .map(|own| rough_idle_time_ns(model, own));
     times.fold(1e6, f64::max) / 1e6
 }

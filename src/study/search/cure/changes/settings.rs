@@ -11,7 +11,7 @@ use crate::search::is_within;
 use crate::trials::quantity::significant;
 use itertools::Itertools;
 use model::{Dimension, Scheduling, Set, Threading, parse_quantity};
-use model::{EventId, Role, forms, timeline, word};
+use model::{EventId, Role, forms_in_schema, timeline, word};
 use serde_json::{Value, json};
 
 /// The multiples of today's amount that are tried. Hardware has small steps, as each costs money, and ends early.
@@ -120,7 +120,7 @@ fn moves(site: &Site<'_>, setting: &Setting) -> Vec<Lever> {
             [setting.set(new.into())],
         )
     };
-    let words = forms(setting.schema)
+    let words = forms_in_schema(setting.schema)
         .into_iter()
         .filter_map(|(_, form)| form.get("const").cloned())
         .filter(|word| word != "none");
@@ -371,7 +371,7 @@ fn allowed(site: &Site<'_>, mut lever: Lever) -> Option<Lever> {
         (Part::Service(id), "workers") if is_raise => {
             let service = &model.services[*id];
             // In the model, each worker brings a core. These must do without, and `Scale` buys them.
-            if service.server.scheduling == Scheduling::Fcfs && !model.shares_cores(*id) {
+            if service.server.scheduling == Scheduling::Fcfs && !model.may_share_cores(*id) {
                 if service.threading == Threading::Async {
                     return None;
                 }

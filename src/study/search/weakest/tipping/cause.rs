@@ -226,7 +226,7 @@ pub(in crate::search::weakest) fn as_written(
             .and_then(|incident| incident.root_causes.first());
         AsWritten {
             objective: slo.clone(),
-            has_faults: model::has_faults(&loaded.model),
+            has_faults: model::has_disturbances(&loaded.model),
             root_cause: root.map(|root| root.words.clone()),
             location: root.and_then(|root| location(loaded, &root.at)),
         }
