@@ -9,8 +9,7 @@ use report::{rate, resource};
 use serde::{Deserialize, Serialize};
 use study::assumptions::{Assumed, Dependence, FigureRange, Ranges, Subject};
 use study::capacity::{Bottleneck, Capacity};
-use study::{BOTTLENECK, CAPACITY, Limits, WIDE_RANGE};
-use study::{Load, Progress, Unit, shell_line};
+use study::{BOTTLENECK, CAPACITY, Limits, Load, Progress, Unit, WIDE_RANGE, shell_line};
 
 const COMMENT: &str = "# Its capacity as imported, which other commands read: ";
 /// Loads within this share of each other are the same, as a model's rates have three digits.

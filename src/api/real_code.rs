@@ -1,7 +1,6 @@
 //! Where the code of a library or of a plugin decides in a model, and not the simulator's own.
 
-use model::Model;
-use model::call_sites;
+use model::{Model, call_sites};
 use policy::config::LayerConfig;
 use std::collections::BTreeSet;
 

@@ -49,8 +49,9 @@ pub(crate) fn check(args: CheckArgs) -> Result<Exit, Exit> {
         let project = args.values.project(file);
         let answer = project.ask(args.request.clone(), &Progress::new())?;
         let mut found = answer.result;
-        let is_advisory =
-            |warning: &api::Diagnostic| warning.origin().is_some_and(model::is_advisory);
+        let is_advisory = |warning: &api::Diagnostic| {
+            warning.origin().is_some_and(model::Diagnostic::is_advisory)
+        };
         let fails_strictly = args.strict && !found.warnings.iter().all(is_advisory);
         has_failed |= !found.valid || fails_strictly;
         if args.format == Format::Json {

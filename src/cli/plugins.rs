@@ -7,8 +7,7 @@ use api::Project;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
-use study::shell_line;
-use study::{keep_in_commands, plugin_flag};
+use study::{keep_in_commands, plugin_flag, shell_line};
 
 /// Those of this command line, which all its projects share.
 static PLUGINS: OnceLock<Vec<Arc<Plugin>>> = OnceLock::new();

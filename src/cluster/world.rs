@@ -501,7 +501,6 @@ impl World {
     }
 
     /// Replaces the protocol of all replicas, for tests of what checks them.
-
     pub fn replace_replicas(&mut self, make: impl Fn(Node) -> Box<dyn Replica>) {
         self.groups.replace(make);
     }

@@ -35,11 +35,11 @@ pub use language::schema::{schema, schema_definitions};
 pub use language::services::balancer::BALANCER_SETTINGS;
 pub use language::settings::{Key, STEP, effective_value, forms_in_schema, keys_within, word};
 pub use language::shape::LIMIT;
-pub use language::template::{Template, has_section, valid_scenarios};
-pub use language::variants::{Scenario, read_scenarios, scenarios};
+pub use language::template::Template;
+pub use language::variants::{Scenario, read_scenarios};
 pub use lint::{
-    Conflict, conflicts, is_about_preset, is_advisory, lint, lint_for_runs, peak_offered_rate,
-    pool_conflicts, warning_in_scenarios,
+    Conflict, conflicts, lint, lint_for_runs, peak_offered_rate, pool_conflicts,
+    warning_in_scenarios,
 };
 pub use series::{CsvColumns, UsedColumn, csv_rows, only_columns};
 pub use syntax::assumption::{Alternatives, Assumption};

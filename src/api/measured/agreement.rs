@@ -9,8 +9,7 @@ use serde::{Serialize, Serializer};
 use stats::{Interval, share_interval};
 use study::record::RunRecord;
 use study::validation::{CheckedFigure, KnownAnswer};
-use study::{Figure, Statistic};
-use study::{Options, Progress, StudyError};
+use study::{Figure, Options, Progress, Statistic, StudyError};
 
 /// The number of simulated requests of each kind that makes quantiles comparable.
 pub(crate) const ENOUGH: u64 = 1_000;

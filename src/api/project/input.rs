@@ -3,7 +3,6 @@
 use super::{Project, normalized};
 use crate::error::diagnostics;
 use crate::{Diagnostic, Error, Progress};
-use model::has_section;
 use model::{Experiment, Loaded, Report, Set, Template, UsedColumn};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -124,7 +123,7 @@ impl Project {
             sets.extend(experiment.into_iter().flat_map(|it| it.set));
             let template = self.list_files(input.template, &names);
             if let Ok(loaded) = template.loaded(&sets) {
-                model::valid_scenarios(&template, &loaded);
+                template.valid_scenarios(&loaded);
             }
             files.push(input.file);
         }
@@ -141,7 +140,7 @@ impl Project {
     /// Reads the main file as a model, or else as an experiment, and then its model.
     pub(crate) fn model_or_experiment(&self) -> Result<(Input, Option<Experiment>), Error> {
         let main = self.input()?;
-        if has_section(&main.template, "services") && !has_section(&main.template, "vary") {
+        if main.template.has_section("services") && !main.template.has_section("vary") {
             return Ok((main, None));
         }
         let experiment = self.changed(self.experiment_of(main.template.text())?)?;
@@ -172,7 +171,7 @@ impl Project {
             return Ok(());
         }
         let is_model =
-            |it: Template| has_section(&it, "workloads") || it.loaded(&experiment.set).is_ok();
+            |it: Template| it.has_section("workloads") || it.loaded(&experiment.set).is_ok();
         if self.template(file)?.is_ok_and(is_model) {
             return Ok(());
         }

@@ -9,11 +9,9 @@ use crate::{
     Answer, Destination, Error, Job, Project, Question, Set, Share, Variant, Written, limits,
 };
 use std::path::PathBuf;
-use study::CapacityQuestion;
-use study::Loss;
-use study::TimeLimit;
 use study::assumptions::Assumed;
 use study::capacity::{Capacity, CapacityPlan};
+use study::{CapacityQuestion, Loss, TimeLimit};
 
 /// The width of the interval around a capacity, unless the request has one.
 const DEFAULT_WITHIN: &str = "2%";

@@ -6,8 +6,7 @@ use crate::request::request;
 use crate::{
     Answer, Diagnostic, Error, Job, PlannedSweep, Progress, Project, Question, Render, Style,
 };
-use model::{Loaded, Model, Part, Place, Scenario, Set};
-use model::{has_section, warning_in_scenarios};
+use model::{Loaded, Model, Part, Place, Scenario, Set, warning_in_scenarios};
 use schemars::JsonSchema;
 use serde::Serialize;
 
@@ -124,7 +123,7 @@ impl CheckResult {
     fn fill(&mut self, project: &Project, with_places: bool) -> Result<Vec<Diagnostic>, Error> {
         let input = project.input()?;
         let template = &input.template;
-        if has_section(template, "vary") && !has_section(template, "services") {
+        if template.has_section("vary") && !template.has_section("services") {
             // A pipe cannot be read again.
             let project = project.clone().with_file(&project.file, template.text());
             let planned = PlannedSweep::new(&project, &Progress::new())?;

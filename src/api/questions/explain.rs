@@ -13,12 +13,10 @@ use itertools::Itertools;
 use model::{Loaded, Scenario};
 use schemars::JsonSchema;
 use serde::Serialize;
-use study::StudyError;
-use study::TimeLimit;
 use study::advice::ModelFile;
 use study::cure::{CurePlan, Decision, confirm_triggers, diagnose_and_cure, with_profile};
 use study::explain::{CureOutcome, CureSearch, Explanation, Price};
-use study::{Diagnosis, changes_conditions, diagnose};
+use study::{Diagnosis, StudyError, TimeLimit, changes_conditions, diagnose};
 
 request! {
     /// Runs the model, finds the triggers and root causes of its incidents, and searches for fixes.
@@ -174,7 +172,7 @@ impl ExplainRequest {
             }
         };
         // A scenario can remove what `sets` change. The explanation does not depend on it.
-        let (scenarios, invalid) = model::valid_scenarios(&input.template, &loaded);
+        let (scenarios, invalid) = input.template.valid_scenarios(&loaded);
         let given = if self.no_fixes {
             Vec::new()
         } else {

@@ -9,8 +9,7 @@ use crate::project::Input;
 use crate::values::values;
 use crate::{Error, Set, Variant};
 use itertools::{Itertools, chain};
-use model::{Model, Scenario};
-use model::{has_disturbances, without_faults};
+use model::{Model, Scenario, has_disturbances, without_faults};
 use study::{DecisionContext, Described, changed_paths, changes_conditions};
 
 /// The name that stands for the model itself and all its scenarios.

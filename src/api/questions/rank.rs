@@ -5,9 +5,10 @@ use super::layout::Layout;
 use crate::values::values;
 use crate::{Error, File, Job, Project, Render, Style};
 use itertools::{Itertools, chain};
-use report::{About, Latex, ranking_charts, ranking_document, ranking_latex, ranking_tables};
-use report::{ranking_record, scenarios_record};
-use report::{scenarios_charts, scenarios_document, scenarios_latex, scenarios_tables};
+use report::{
+    About, Latex, ranking_charts, ranking_document, ranking_latex, ranking_record, ranking_tables,
+    scenarios_charts, scenarios_document, scenarios_latex, scenarios_record, scenarios_tables,
+};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;

@@ -3,9 +3,8 @@
 use crate::request::request;
 use crate::{Answer, Destination, Error, Job, Project, Question, Set, limits};
 use crate::{PositiveDuration, Share, StabilityLoad, Vary, Written};
-use study::Load;
-use study::TimeLimit;
 use study::stability::{Stability, StabilityPlan};
+use study::{Load, TimeLimit};
 
 request! {
     /// Runs the faults of the model at increasing loads, and finds the load above which it does not recover.

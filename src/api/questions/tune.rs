@@ -2,10 +2,9 @@
 
 use crate::request::request;
 use crate::{Answer, Destination, Error, Job, Project, Question, Written, limits};
-use study::StudyError;
-use study::TimeLimit;
 use study::advice::ModelFile;
 use study::tune::{Tune, TunePlan};
+use study::{StudyError, TimeLimit};
 
 request! {
     /// Finds the best setting of a model's policies, or of what an experiment varies.

@@ -6,9 +6,8 @@ use crate::values::split_outside_brackets;
 use crate::{Agreement, Answer, Error, ErrorKind, Job, Project, Question};
 use model::{Model, Set};
 use std::path::PathBuf;
-use study::Figure;
 use study::validation::{CheckedFigure, KnownAnswer};
-use study::{Options, Progress, StudyError};
+use study::{Figure, Options, Progress, StudyError};
 
 /// The models of the suite, by name.
 const MODELS: &[(&str, &str)] = &[

@@ -11,10 +11,9 @@ use super::id::{ReplicaId, RevisionId};
 use super::instance::{Instance, held, meter};
 use clock::Instant;
 use engine::TimerClass;
-use model::Step;
 use model::{
     Distribution, FaultKind, Link, Model, Network, Policy, PolicyId, Scheduling, Service, Source,
-    Threading, Workload,
+    Step, Threading, Workload,
 };
 use policy::config::{BalancerConfig, Discipline};
 use policy::{Pipeline, Shortcut};

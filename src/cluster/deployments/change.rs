@@ -5,8 +5,7 @@ use super::verification::Verification;
 use crate::core::{SlotId, WatchTarget, sampler};
 use clock::{Duration, Instant};
 use engine::Sampler;
-use model::consumer_group_mask;
-use model::{Detector, Model, RollbackMode, Strategy, Verify};
+use model::{Detector, Model, RollbackMode, Strategy, Verify, consumer_group_mask};
 use protocol::deploy::{Rollback, Signal};
 use std::collections::BTreeSet;
 

@@ -11,8 +11,10 @@ use super::strategies::Rollout;
 use super::{Deployments, current, standby};
 use crate::core::{Core, SlotId, Succession};
 use clock::{Duration, Instant};
-use model::{Discovery, Model, Shutdown, Strategy};
-use model::{ReconcilerSettings, keeps_identity_from, max_instance_sets};
+use model::{
+    Discovery, Model, ReconcilerSettings, Shutdown, Strategy, keeps_identity_from,
+    max_instance_sets,
+};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 

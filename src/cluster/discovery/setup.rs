@@ -12,8 +12,7 @@ use super::view::{View, ViewSource};
 use crate::core::{Address, Caller, Core, DrawNumbers};
 use clock::{Duration, Instant};
 use engine::stream_key;
-use model::{Discovery, Gossip, Lease, Model, ServiceId};
-use model::{eureka, phantom_clients};
+use model::{Discovery, Gossip, Lease, Model, ServiceId, eureka, phantom_clients};
 use protocol::discovery::{
     GossipConfig, HealthCheckConfig, HealthChecker, LeaseConfig, LeaseHolder, RegistryConfig,
     Subscriber,

@@ -11,8 +11,7 @@ use crate::core::{Address, Core, Notice, SlotId, TimerHandle, sampler};
 use crate::facts::GroupFact;
 use clock::{Duration, Instant};
 use engine::{Sampler, Stream, stream_key};
-use model::FailoverAgent;
-use model::{CrashMode, Model};
+use model::{CrashMode, FailoverAgent, Model};
 
 #[derive(Debug)]
 pub(super) struct Primary {

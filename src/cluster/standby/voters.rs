@@ -2,8 +2,7 @@
 
 use crate::core::{Address, Core, SlotId};
 use clock::Duration;
-use model::FailoverAgent;
-use model::Model;
+use model::{FailoverAgent, Model};
 
 #[derive(Debug)]
 pub(super) struct Voters {

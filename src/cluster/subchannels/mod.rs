@@ -11,8 +11,7 @@ use crate::stations::Station;
 use clock::{Duration, Instant};
 use engine::{Bits, Keyed, stream_key};
 use events::{Due, Message, Phase, Timer};
-use model::Model;
-use model::{ConnectsTo, GrpcChannel};
+use model::{ConnectsTo, GrpcChannel, Model};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The growth and the jitter of the backoff, and the least time that an attempt gets (gRPC's `connection-backoff.md`).

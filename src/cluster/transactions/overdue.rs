@@ -3,8 +3,7 @@
 use super::Transactions;
 use super::transaction::Transaction;
 use clock::{Duration, Instant};
-use model::Model;
-use model::{late_without_slo_after, rough_idle_time_ns};
+use model::{Model, late_without_slo_after, rough_idle_time_ns};
 
 /// Of the transactions of one step that began after the warm-up.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]

@@ -7,9 +7,9 @@ use super::transaction::{Few, NOWHERE, Part};
 use crate::core::{Core, Keys, NO_KEY, NONE, Origin, Program, SlotId, sampler};
 use clock::Duration;
 use engine::{Keyed, Sampler};
-use model::RecoveryJob;
 use model::{
-    Model, OnConflict, Participant, PolicyId, Target, TransactionKeys, TransactionProtocol,
+    Model, OnConflict, Participant, PolicyId, RecoveryJob, Target, TransactionKeys,
+    TransactionProtocol,
 };
 
 /// Separates the draws that are made from the key of a transaction.
@@ -44,7 +44,7 @@ pub(crate) struct Plan {
     pub(crate) coordinator: Option<u32>,
     pub(crate) timeout: Duration,
     pub(crate) retry: Duration,
-    pub(crate) cooperative: bool,
+
     /// For TCC: how long a reservation is valid.
     pub(crate) reserved_for: Option<Duration>,
     pub(crate) force: Sampler,
@@ -123,10 +123,7 @@ impl Plan {
             coordinator: coordinator.map(|service| service as u32),
             timeout: transaction.prepare_timeout,
             retry: transaction.retry_interval,
-            cooperative: match transaction.protocol {
-                TransactionProtocol::TwoPhaseCommit { cooperative } => cooperative,
-                _ => false,
-            },
+
             reserved_for: match transaction.protocol {
                 TransactionProtocol::Tcc { reserved_for, .. } => Some(reserved_for),
                 _ => None,

@@ -43,7 +43,8 @@ pub(super) fn recover(
     let config = ParticipantConfig {
         work_timeout,
         inquiry_interval: plan.retry,
-        cooperative: plan.cooperative,
+        cooperative: plan.protocol
+            == model::TransactionProtocol::TwoPhaseCommit { cooperative: true },
     };
     let participant =
         Participant::recover(site, config, now, &log, &mut out.participant.list).expect(VALID);

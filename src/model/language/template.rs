@@ -138,22 +138,19 @@ impl Template {
     pub fn scenarios(&self, loaded: &Loaded) -> Result<Vec<Scenario>, Report> {
         read_scenarios(loaded, &self.files, &self.registry)
     }
-}
 
-/// Whether the file has this key at its top level.
-pub fn has_section(template: &Template, key: &str) -> bool {
-    template.tree.get(key).is_some()
-}
+    /// Whether the file has this key at its top level.
+    pub fn has_section(&self, key: &str) -> bool {
+        self.tree.get(key).is_some()
+    }
 
-/// The scenarios that can run, and the name of each other one with its first error.
-pub fn valid_scenarios(
-    template: &Template,
-    loaded: &Loaded,
-) -> (Vec<Scenario>, Vec<(String, String)>) {
-    let (scenarios, mut problems) = read_each(loaded, &template.files, &template.registry);
-    problems.dedup_by(|a, b| a.0 == b.0);
-    let errors = problems.into_iter().map(|(name, it)| (name, it.message));
-    (scenarios, errors.collect())
+    /// The scenarios that can run, and the name of each other one with its first error.
+    pub fn valid_scenarios(&self, loaded: &Loaded) -> (Vec<Scenario>, Vec<(String, String)>) {
+        let (scenarios, mut problems) = read_each(loaded, &self.files, &self.registry);
+        problems.dedup_by(|a, b| a.0 == b.0);
+        let errors = problems.into_iter().map(|(name, it)| (name, it.message));
+        (scenarios, errors.collect())
+    }
 }
 
 /// Files that are each read once.

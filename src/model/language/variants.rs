@@ -5,7 +5,7 @@ use crate::language::assumptions::{check_ends, settle};
 use crate::language::file::drop_extensions;
 use crate::language::reader::Reader;
 use crate::language::root;
-use crate::syntax::files::{Files, Folder};
+use crate::syntax::files::Files;
 use crate::syntax::problem::{Problem, Span};
 use crate::syntax::report::Report;
 use crate::syntax::set::{Set, assign};
@@ -15,7 +15,6 @@ use crate::syntax::yaml::flow_yaml;
 use crate::types::{Loaded, Model};
 use policy::custom::Registry;
 use serde_json::Value as Json;
-use std::path::Path;
 
 /// A named variant of a model.
 #[derive(Clone, Debug)]
@@ -28,19 +27,7 @@ pub struct Scenario {
     pub sets: Vec<Set>,
 }
 
-/// The scenarios of a model that was read from `file`, in their order.
-///
-/// # Errors
-/// All mistakes of all scenarios.
-pub fn scenarios(
-    loaded: &Loaded,
-    file: &Path,
-    registry: &Registry,
-) -> Result<Vec<Scenario>, Report> {
-    read_scenarios(loaded, &Folder::containing(file), registry)
-}
-
-/// [`scenarios`], with another source of files.
+/// The scenarios of a model, in their order. `files` has the files that they name.
 ///
 /// # Errors
 /// All mistakes of all scenarios.

@@ -105,16 +105,6 @@ pub fn warning_in_scenarios(loaded: &Loaded, names: &[&str], warning: &Diagnosti
     }
 }
 
-/// Whether a warning is about a risk in the modelled system that `check --strict` lets pass.
-pub fn is_advisory(warning: &Diagnostic) -> bool {
-    warning.severity == Severity::Advice
-}
-
-/// Whether a warning says how a preset differs from its software, which is no risk in the modelled system.
-pub fn is_about_preset(warning: &Diagnostic) -> bool {
-    warning.is_about_preset
-}
-
 fn of_graph(loaded: &Loaded, graph: &Graph<'_>) -> Vec<Diagnostic> {
     let mut warnings = Warnings::new(&loaded.sources);
     let refuses = |at: usize| graph.model.services[at].admission.refuse.is_some();

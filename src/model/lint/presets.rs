@@ -166,7 +166,7 @@ fn instances_of(model: &Model, service: ServiceId, place: Place) -> usize {
 fn is_httpclient_without_resets(policy: &PolicyConfig, index: usize) -> bool {
     let repeats = |layer: &LayerConfig| matches!(layer, LayerConfig::Retry(retry) if retry.retry_on.contains(Outcome::Unavailable));
     policy.layers[index] == PolicyConfig::apache_httpclient().layers[0]
-        && !policy.layers.iter().any(|layer| repeats(layer))
+        && !policy.layers.iter().any(repeats)
 }
 
 fn reset_get(callee: &str) -> (String, &'static str) {

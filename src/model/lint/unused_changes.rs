@@ -3,10 +3,9 @@
 use super::graph::Graph;
 use super::rules;
 use super::warnings::Warnings;
-use crate::types::Step;
 use crate::types::calls::call_sites;
 use crate::types::timeline::{EventId, fault_events, timeline};
-use crate::types::{Deployment, Model, Place, RollbackMode, Strategy};
+use crate::types::{Deployment, Model, Place, RollbackMode, Step, Strategy};
 use clock::{Duration, Instant};
 use std::collections::BTreeSet;
 

@@ -96,6 +96,16 @@ impl miette::Diagnostic for Report {
 }
 
 impl Diagnostic {
+    /// Whether it is a warning about a risk in the modelled system that `check --strict` lets pass.
+    pub fn is_advisory(&self) -> bool {
+        self.severity == Severity::Advice
+    }
+
+    /// Whether it is a warning that says how a preset differs from its software, which is no risk in the modelled system.
+    pub fn is_about_preset(&self) -> bool {
+        self.is_about_preset
+    }
+
     /// Where it is.
     pub fn location(&self) -> &Location {
         &self.location

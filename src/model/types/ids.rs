@@ -8,5 +8,3 @@ pub type PolicyId = usize;
 pub type ZoneId = usize;
 /// Index into `Model::queues`.
 pub type QueueId = usize;
-/// Index into `Model::revisions`.
-pub type RevisionId = usize;

@@ -13,7 +13,7 @@ pub struct StepId {
     pub step: u32,
 }
 
-/// A message of the protocol. [`Message::to_orchestrator`] tells which role it is addressed to.
+/// A message of the protocol.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Message {
     /// Orchestrator to participant: do the step, unless it was done or undone before.
@@ -44,11 +44,6 @@ impl Message {
     /// The saga that the message is about.
     pub fn txn(&self) -> Txn {
         self.step().txn
-    }
-
-    /// Whether it is addressed to the orchestrator of the receiving site, rather than to its participant.
-    pub fn to_orchestrator(&self) -> bool {
-        matches!(self, Self::Answer { .. } | Self::Undone(_))
     }
 }
 

@@ -14,11 +14,10 @@ use crate::media::chart::{Chart, slide};
 use crate::units;
 use crate::units::only_if;
 use itertools::Itertools;
-use study::MetricKey;
-use study::Unit;
 use study::capacity::{Bounded, Capacity, Case, LoadRecord, Outcome};
 use study::objectives::Objective;
 use study::record::Estimate;
+use study::{MetricKey, Unit};
 
 /// The largest number of figures in a chart, each in a plot of its own.
 const MAX_FIGURES: usize = 2;

@@ -19,12 +19,11 @@ use crate::words::ranking::{Conditions, choice, reasons};
 use crate::words::shorten::broken;
 use itertools::Itertools;
 use std::collections::BTreeMap;
-use study::Better;
-use study::Statistic;
 use study::compare::{Comparison, Difference, SettingRecord, Verdict};
 use study::objectives::Verdict as Slos;
-use study::{Criterion, Figure, Kind, MetricKey};
-use study::{DecisionContext, RankedSetting, Ranking};
+use study::{
+    Better, Criterion, DecisionContext, Figure, Kind, MetricKey, RankedSetting, Ranking, Statistic,
+};
 
 /// The most metrics in the table, warnings below it, and effects in a sentence.
 const MAX_METRICS: usize = 14;

@@ -5,8 +5,7 @@ use crate::units::amount::Amount;
 use crate::words::metric::{before_and_after, metric};
 use itertools::Itertools;
 use study::compare::{Comparison, Difference, Verdict};
-use study::{Better, Unit};
-use study::{Figure, Kind, MetricKey};
+use study::{Better, Figure, Kind, MetricKey, Unit};
 
 /// Only a result of another version can have a metric that is unknown here. It counts as a detail of a service.
 pub(super) fn key(d: &Difference) -> MetricKey<'_> {

@@ -10,11 +10,10 @@ use crate::words::capital;
 use crate::words::doubts::by_kind;
 use crate::words::slo::{harm, label, measured, target};
 use itertools::Itertools;
-use study::Unit;
 use study::explain::{Explanation, FindingKind};
 use study::objectives::{Harm, Verdict};
 use study::record::ObjectiveRecord;
-use study::{Diagnosis, Kind, Story, Symptom, Tail, TailPart, When};
+use study::{Diagnosis, Kind, Story, Symptom, Tail, TailPart, Unit, When};
 
 /// The lines of the diagnosis on a terminal of 80 columns. With the list of files, that fills the 25 rows of a small window.
 const MAX_LINES: usize = 21;

@@ -4,8 +4,7 @@ use crate::media::document::{Document, Media, Role, Table};
 use crate::style::Tone;
 use crate::units::{clock, count, figure, only_if, percent, significant, three_digits};
 use itertools::{Itertools, chain};
-use study::Unit;
-use study::{IncidentFigure, Story, StoryRow, When};
+use study::{IncidentFigure, Story, StoryRow, Unit, When};
 use unicode_width::UnicodeWidthStr;
 
 /// A smaller share is not written with its digits.

@@ -9,9 +9,8 @@ use crate::words::ranking::{Conditions, reasons};
 use crate::words::search::metric;
 use itertools::Itertools;
 use study::objectives::Verdict;
-use study::shell_line;
 use study::sweep::{Outline, SweepRecord};
-use study::{Figure, MetricKey};
+use study::{Figure, MetricKey, shell_line};
 
 /// The largest number of settings, conditions or objectives that a sentence names.
 const MAX_NAMED: usize = 3;

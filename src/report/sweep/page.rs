@@ -13,10 +13,9 @@ use crate::words::metric::is_maximum;
 use crate::words::shorten::{broken, distinct};
 use itertools::Itertools;
 use std::collections::BTreeSet;
-use study::Unit;
-use study::baselines;
 use study::objectives::Verdict;
 use study::sweep::{CellResult, Outline, SweepRecord};
+use study::{Unit, baselines};
 use unicode_width::UnicodeWidthStr;
 
 /// The largest number of warnings on the page.

@@ -7,9 +7,8 @@ use super::{Ranking, values};
 use crate::media::document::{Cell, Document, Table};
 use crate::style::verdict_mark;
 use crate::units::count;
-use study::Better;
-use study::MetricKey;
 use study::sweep::{Outline, SweepRecord};
+use study::{Better, MetricKey};
 
 /// So many fit beside each other on a terminal.
 const BEST: usize = 4;

@@ -10,9 +10,8 @@ pub(crate) mod interval;
 
 use itertools::Itertools;
 use std::fmt::Display;
-use study::Unit;
 use study::objectives::Objective;
-use study::{Figure, MetricKey};
+use study::{Figure, MetricKey, Unit};
 
 /// Shown in place of a figure that was not measured.
 pub(crate) const NOTHING: &str = "–";

@@ -1,8 +1,7 @@
 //! What a metric is called in sentences and tables.
 
 use crate::units::figure;
-use study::Unit;
-use study::{Figure, Kind, MetricKey, Statistic};
+use study::{Figure, Kind, MetricKey, Statistic, Unit};
 
 /// `p99 of shoppers`, `lost messages of mail`. A workload or a transaction is named only if there are `several`.
 pub(crate) fn metric(name: &str, several: bool) -> String {

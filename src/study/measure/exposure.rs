@@ -1,7 +1,8 @@
 //! What a fault hits, and which workloads call that. The damage to all others is a cascade.
 
-use model::{CallSite, Caller, Event, EventId, call_sites, timeline};
-use model::{FaultKind, Model, Place, ServiceId};
+use model::{
+    CallSite, Caller, Event, EventId, FaultKind, Model, Place, ServiceId, call_sites, timeline,
+};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The faults of a model, and its call graph.

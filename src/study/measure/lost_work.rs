@@ -5,8 +5,7 @@
 use crate::measure::figures::queue::delay_slos;
 use clock::Duration;
 use itertools::Itertools;
-use model::{LatencyQuantile, Model};
-use model::{late_without_slo_after, rough_idle_time_ns};
+use model::{LatencyQuantile, Model, late_without_slo_after, rough_idle_time_ns};
 
 /// The highest SLO for the slowest requests or messages. That for the median says nothing about a single one.
 pub(crate) fn tail_limit(slos: &[(LatencyQuantile, Duration)]) -> Option<Duration> {

@@ -32,8 +32,7 @@ use crate::measure::windows::Windows;
 use clock::Instant;
 use cluster::LimitOwner;
 use model::Source;
-use stats::Histogram;
-use stats::Transient;
+use stats::{Histogram, Transient};
 use std::collections::BTreeMap;
 
 /// What is added over replications. These are whole numbers, so the order does not matter.

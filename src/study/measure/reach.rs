@@ -1,7 +1,6 @@
 //! The endpoints and pools that a request can reach: through calls, queues and transactions, in any version and configuration.
 
-use model::{Caller, Step, calls_behind};
-use model::{Model, ServiceId, Target};
+use model::{Caller, Model, ServiceId, Step, Target, calls_behind};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// What some requests can reach.

@@ -1,9 +1,7 @@
 //! Which parts of a model are connected, by the steps of its handlers.
 
 use crate::record::{Link, LinkKind, Node, NodeKind, Topology};
-use model::CallSite;
-use model::{Model, Step, Target};
-use model::{call_sites, participant_calls};
+use model::{CallSite, Model, Step, Target, call_sites, participant_calls};
 use policy::config::LayerConfig;
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -8,8 +8,7 @@ use crate::measure::sample::{ERROR, Sample, Spread, Tally};
 use crate::measure::schedule::Schedule;
 use crate::measure::sections::Section;
 use crate::record::{MetricRecord, WithinEstimate, WithinRunRecord};
-use model::timeline;
-use model::{Model, Workload};
+use model::{Model, Workload, timeline};
 use stats::student_t_quantile;
 use std::collections::BTreeMap;
 

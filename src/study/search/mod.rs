@@ -29,8 +29,7 @@ pub mod validation;
 pub mod weakest;
 
 use crate::trials::quantity::significant;
-use model::is_stateful;
-use model::{Loaded, Model, Service};
+use model::{Loaded, Model, Service, is_stateful};
 
 /// A search ends at this many times the first load, or at the first load divided by the second number. Higher loads
 /// are expensive: each step up takes as long as all steps before it.

@@ -7,8 +7,7 @@ use crate::trials::effort::Effort;
 use crate::trials::outcome::Outcome;
 use crate::trials::times::{Times, shortest};
 use clock::{Duration, Instant};
-use model::Model;
-use model::fault_events;
+use model::{Model, fault_events};
 
 /// A run of so many events is short enough to try a candidate. A longer one is cut, and a far shorter one is repeated.
 const EVENTS_PER_SCREEN: u64 = 150_000;

@@ -11,8 +11,7 @@ use crate::trials::effort::Effort;
 use crate::trials::outcome::Outcome;
 use crate::trials::times::Times;
 use clock::Instant;
-use model::{EventId, timeline};
-use model::{FaultKind, Model, Source};
+use model::{EventId, FaultKind, Model, Source, timeline};
 
 /// Longer runs have random numbers of their own.
 const LONGER: Effort = Effort::exactly(4).numbered_from(1 << 30);

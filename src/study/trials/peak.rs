@@ -13,8 +13,7 @@ use crate::trials::pilot::fixed_warmup;
 use crate::trials::times::Times;
 use crate::trials::variant::Variant;
 use clock::{Duration, Instant};
-use model::{EventId, timeline};
-use model::{Model, RateProfile, RateSegment, Source};
+use model::{EventId, Model, RateProfile, RateSegment, Source, timeline};
 
 /// A peak is held for the requests of the model's own run, but for no more events, and for no less time than this.
 const MAX_EVENTS_AT_PEAK: f64 = 7e5;

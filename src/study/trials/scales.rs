@@ -2,8 +2,10 @@
 
 use crate::measure::topology::{has_cache, steps};
 use clock::Duration;
-use model::{CacheContent, Discovery, Model, Service, ServiceId, Sharing, Source, Step, Warmup};
-use model::{balancer_cache, timeline};
+use model::{
+    CacheContent, Discovery, Model, Service, ServiceId, Sharing, Source, Step, Warmup,
+    balancer_cache, timeline,
+};
 use policy::config::LayerConfig;
 
 /// A run is measured for so many times its slowest job, so that most jobs which begin in it also end in it.

@@ -16,8 +16,7 @@ use crate::trials::progress::Progress;
 use crate::trials::run::Options;
 use crate::trials::trial::Trial;
 use clock::Instant;
-use cluster::ProfilePlan;
-use cluster::{EndReason, Ended, World};
+use cluster::{EndReason, Ended, ProfilePlan, World};
 use model::Model;
 use std::sync::OnceLock;
 

@@ -21,8 +21,7 @@ use crate::trials::run::{Options, run_with_profile};
 use crate::trials::simulator::{Simulated, Simulator};
 use clock::{Duration, Instant};
 use cluster::EndReason;
-use model::Model;
-use model::has_disturbances;
+use model::{Model, has_disturbances};
 use std::borrow::Cow;
 use std::sync::{Mutex, OnceLock, PoisonError};
 

@@ -2,8 +2,7 @@
 
 use super::find;
 use clock::Duration;
-use model::Step;
-use model::{Document, Model, Target, WrittenValue, parse_duration};
+use model::{Document, Model, Step, Target, WrittenValue, parse_duration};
 
 /// The mean time for which an endpoint computes and waits, without its calls; to three digits.
 ///

@@ -3,8 +3,7 @@
 use crate::Set;
 use crate::project::Input;
 use import::{LibraryChange, eureka_change, kafka_change, library_changes};
-use model::effective_layers;
-use model::{Loaded, MessageQueue};
+use model::{Loaded, MessageQueue, effective_layers};
 use std::collections::BTreeSet;
 use study::advice::{Advice, ByHand, LibraryBlock};
 

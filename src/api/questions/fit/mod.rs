@@ -13,10 +13,9 @@ use report::code_block;
 use schemars::JsonSchema;
 use serde::Serialize;
 use std::path::PathBuf;
-use study::Knob;
 use study::assumptions::{Assumed, ranked};
 use study::fit::{Fit, FitPlan, MOST_UNKNOWN, Target};
-use study::{Progress, StudyError};
+use study::{Knob, Progress, StudyError};
 use table::table;
 
 request! {

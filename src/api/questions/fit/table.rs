@@ -5,10 +5,9 @@ use crate::{Error, Project};
 use model::{Dimension, parse_quantity};
 use std::io::BufRead;
 use std::path::Path;
-use study::Figure;
 use study::fit::Target;
 use study::validation::KnownAnswer;
-use study::{StudyError, Unit};
+use study::{Figure, StudyError, Unit};
 
 /// The unit of a metric of the model.
 type Units<'a> = &'a dyn Fn(&str) -> Result<Unit, StudyError>;

@@ -5,12 +5,10 @@ use crate::{Agreement, Style};
 use model::{Alternatives, Assumption, Loaded, Model, Set, Template};
 use schemars::JsonSchema;
 use serde::Serialize;
-use study::Knob;
 use study::assumptions::{Assumed, ranked};
 use study::fit::{FittedValue, calibrate, compare};
 use study::validation::{CheckedFigure, median_error};
-use study::{Figure, Statistic};
-use study::{Progress, StudyError, Unit};
+use study::{Figure, Knob, Progress, Statistic, StudyError, Unit};
 
 /// The events that a search may take, in about so many models, and two for each assumed value.
 const WORK: f64 = 45e6;

@@ -7,15 +7,13 @@ use crate::measured::{ENOUGH, Step, Steps, TOLERANCE, Traced};
 use crate::range::{CapacityRange, Evidence};
 use crate::{Agreement, Style};
 use clock::Duration;
-use import::{GapKind, MetricsAccount};
-use import::{RecordedUse, least_work};
+use import::{GapKind, MetricsAccount, RecordedUse, least_work};
 use model::{Alternatives, Loaded, Model, Set, Template, Warmup};
 use report::{rate, resource};
 use schemars::JsonSchema;
 use serde::Serialize;
 use study::assumptions::{Assumed, Ranges, ranked};
-use study::first_limit;
-use study::{Load, Options, Progress, StudyError, Unit};
+use study::{Load, Options, Progress, StudyError, Unit, first_limit};
 
 /// Assumptions are ranked at this multiple of the load: at the traced one, few of them show.
 const LOAD: f64 = 3.0;

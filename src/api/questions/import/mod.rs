@@ -24,9 +24,8 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use std::io::{self, BufRead, Read};
 use std::path::{Path, PathBuf};
-use study::Limits;
-use study::TimeLimit;
 use study::assumptions::{Assumed, Ranges};
+use study::{Limits, TimeLimit};
 
 /// The lines of a screen of 24 that are left for the summary and the questions.
 const MAX_LINES: usize = 19;

@@ -3,8 +3,7 @@
 use crate::Agreement;
 use crate::measured::Traced;
 use model::{Alternatives, Assumption, Loaded, Set, Template};
-use study::Figure;
-use study::Progress;
+use study::{Figure, Progress};
 
 /// Each takes as long as the check of the model.
 const MAX_RIVALS: usize = 8;

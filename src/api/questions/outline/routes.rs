@@ -1,8 +1,7 @@
 //! The routes of requests through the diagram. They follow endpoints, because the arrows between services also join
 //! up to routes that no request takes: a gateway calls `order`, but not for the users who only search.
 
-use model::{Caller, Step, call_sites};
-use model::{Model, Target};
+use model::{Caller, Model, Step, Target, call_sites};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::iter::successors;
 

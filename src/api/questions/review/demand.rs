@@ -7,9 +7,8 @@ use crate::project::unreadable;
 use crate::{Error, Project};
 use itertools::Itertools;
 use model::{Model, Source};
-use study::Load;
 use study::review::{Month, ReviewPlan};
-use study::{Forecast, ForecastFile, WorkloadForecast, growth_rates};
+use study::{Forecast, ForecastFile, Load, WorkloadForecast, growth_rates};
 
 /// Each month takes runs of its own.
 const MAX_MONTHS: u32 = 60;

@@ -59,8 +59,8 @@ fn a_run_warns_only_where_a_preset_differs_from_its_software() {
         let sets = [preset, trigger, remedy];
         let warnings = [1, 2, 3].map(|count| model::lint_for_runs(&shop(&sets[..count])));
         assert_eq!(warnings.each_ref().map(Vec::len), [0, 1, 0], "{preset}");
-        assert!(model::is_advisory(&warnings[1][0]));
-        assert!(model::is_about_preset(&warnings[1][0]));
+        assert!(warnings[1][0].is_advisory());
+        assert!(warnings[1][0].is_about_preset());
     }
 }
 
@@ -74,7 +74,7 @@ fn check_warns_if_istio_would_keep_calls_in_their_zone() {
     let advice = |count| {
         model::lint(&shop(&sets[..count]))
             .into_iter()
-            .filter(model::is_advisory)
+            .filter(model::Diagnostic::is_advisory)
             .count()
     };
     assert_eq!([1, 2, 3].map(advice), [0, 1, 0]);

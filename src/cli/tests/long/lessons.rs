@@ -4,8 +4,7 @@ use Lesson::{Cause, Figure, Worse};
 use serde_json::json;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
-use study::{Factor, explain_and_diagnose};
-use study::{Options, Progress};
+use study::{Factor, Options, Progress, explain_and_diagnose};
 
 #[derive(Debug)]
 enum Lesson {

@@ -8,8 +8,7 @@ use super::state::{CallMode, PINNED, Site};
 use crate::core::id::SiteId;
 use crate::core::{CallId, Core, NONE, SlotId};
 use engine::Stamp;
-use model::participant_calls;
-use model::{Model, PolicyId, Target};
+use model::{Model, PolicyId, Target, participant_calls};
 use policy::{CallEvent, Outcome, TimerId};
 use std::collections::BTreeSet;
 

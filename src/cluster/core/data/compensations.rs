@@ -6,8 +6,10 @@
 
 use super::store::TakenBack;
 use crate::core::{Core, OrderId, Program, TaskId};
-use model::{Caller, EndpointKind, Step, calls_behind, endpoint_kind};
-use model::{Model, Participant, ServiceId, Table, Target};
+use model::{
+    Caller, EndpointKind, Model, Participant, ServiceId, Step, Table, Target, calls_behind,
+    endpoint_kind,
+};
 use std::collections::BTreeMap;
 
 /// A set of the effects of an order, with a bit for each.

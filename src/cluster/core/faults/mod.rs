@@ -13,8 +13,7 @@ use crate::core::network::location::contains;
 use crate::core::{Address, Core, Event, Notice, SlotId, Table, sampler};
 use clock::{Duration, Instant};
 use engine::{Bits, Keyed, Sampler, Stamp, Stream, stream_key};
-use model::Disruption;
-use model::{CrashMode, FaultKind, Model, Occurrence, Part, Place, ZoneId};
+use model::{CrashMode, Disruption, FaultKind, Model, Occurrence, Part, Place, ZoneId};
 use policy::Outcome;
 
 /// A fault while the world runs.

@@ -5,8 +5,7 @@ use super::Instance;
 use crate::core::data::compensations::Compensations;
 use crate::core::{Core, Kill, NONE, Notice, Program, SlotId, TaskId};
 use engine::{Bits, Keyed};
-use model::Step;
-use model::{Memory, Model, ScaleMetric};
+use model::{Memory, Model, ScaleMetric, Step};
 
 /// Draws the number of requests after which an instance is recycled.
 const RECYCLE: u64 = 0x7265_6379_636c_6500;

@@ -7,8 +7,7 @@ use crate::facts::DiscoveryFact;
 use crate::span::JobTrigger;
 use clock::{Duration, Instant};
 use engine::{Bits, Keyed};
-use model::ConsulCheck;
-use model::HealthCheck;
+use model::{ConsulCheck, HealthCheck};
 
 #[derive(Debug)]
 pub(super) struct Check {

@@ -22,8 +22,7 @@ use clock::{Duration, Instant};
 use datacenter::Datacenter;
 use engine::{Bits, Keyed};
 use lock::Lock;
-use model::Model;
-use model::{DiscoveryPreset, FailoverAgent};
+use model::{DiscoveryPreset, FailoverAgent, Model};
 
 pub(super) use watch::Watch;
 

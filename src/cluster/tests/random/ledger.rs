@@ -1,8 +1,7 @@
 //! Observes every fact of a run and keeps its own counts, to check that every fact is possible.
 
 use clock::{Duration, Instant};
-use model::Step;
-use model::{Discovery, Model, Scheduling, Threading};
+use model::{Discovery, Model, Scheduling, Step, Threading};
 use policy::Outcome;
 use std::collections::BTreeMap;
 use stormglass_cluster::{
@@ -163,7 +162,7 @@ impl Ledger {
             edges: vec![Edge::default(); edges],
             services: model.services.iter().enumerate().map(service).collect(),
             faults: (model.faults.iter())
-                .map(|fault| (0, fault.by_clock(model).len() as i64))
+                .map(|fault| (0, fault.kinds_by_clock(model).len() as i64))
                 .collect(),
             transactions: BTreeMap::new(),
             // Instances that get another version are down for a while, too.

@@ -2,8 +2,9 @@
 //!
 //! docs/how-it-works.md has the same list, and the test of partitions takes its exceptions from here.
 
-use model::{Discovery, Model, ServiceId, VariableScope};
-use model::{DiscoveryPreset, FailoverAgent, Step, is_reconciled};
+use model::{
+    Discovery, DiscoveryPreset, FailoverAgent, Model, ServiceId, Step, VariableScope, is_reconciled,
+};
 
 /// A part of the world that no network fault reaches.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -1,8 +1,7 @@
 //! The layers of a policy that a library provides, as flat settings in the form in which it takes them.
 
 use super::keys::Library;
-use model::CANCELS;
-use model::parse_quantity;
+use model::{CANCELS, parse_quantity};
 use serde_json::Value as Json;
 use std::collections::BTreeMap;
 

@@ -1,8 +1,7 @@
 //! A change of a policy in a library's keys: importing them gives the changed policy.
 
 use crate::common::imported;
-use model::effective_layers;
-use model::{Loaded, Set};
+use model::{Loaded, Set, effective_layers};
 use stormglass_import::{LibraryChange, library_changes};
 
 fn with_policy(layers: &str, sets: &str) -> Loaded {

@@ -2,8 +2,7 @@
 
 use super::object;
 use crate::common::imported;
-use model::{DisruptionBudget, ReconcilerSettings};
-use model::{Model, Portion, Strategy};
+use model::{DisruptionBudget, Model, Portion, ReconcilerSettings, Strategy};
 
 /// The model of a workload with these keys in its own specification and in that of its pods, beside other objects.
 fn model(kind: &str, spec: &str, pod: &str, others: &str) -> Model {

@@ -28,8 +28,7 @@ use crate::language::reader::{
 };
 use crate::language::shape::{choice, record, words};
 use crate::syntax::problem::Span as TextSpan;
-use crate::types::FallbackCall;
-use crate::types::{Distribution, Policy};
+use crate::types::{Distribution, FallbackCall, Policy};
 use clock::Duration;
 use policy::config::{
     BulkheadConfig, ClientThrottleConfig, FallbackConfig, LayerConfig, PolicyConfig, Role, Scope,

@@ -1,9 +1,9 @@
 //! The usual settings of message queues, and those of some products.
 
 use crate::language::shape::choice;
-use crate::types::{Acks, BatchingProducer, Fetching, Partitioner, PollLoop, Replicas};
 use crate::types::{
-    Distribution, MessageQueue, Producer, RebalanceProtocol, Redelivery, Sharing, WhenFull,
+    Acks, BatchingProducer, Distribution, Fetching, MessageQueue, Partitioner, PollLoop, Producer,
+    RebalanceProtocol, Redelivery, Replicas, Sharing, WhenFull,
 };
 use clock::Duration;
 

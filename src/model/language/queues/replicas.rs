@@ -3,8 +3,7 @@
 use crate::language::quantity::{Count, PositiveDuration};
 use crate::language::reader::{Nullable, Reader, ShortOrMap, Spanned, apply_keys};
 use crate::language::shape::record;
-use crate::types::Replicas;
-use crate::types::Service;
+use crate::types::{Replicas, Service};
 use clock::Duration;
 
 /// Their number, or all settings.

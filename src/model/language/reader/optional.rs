@@ -2,8 +2,7 @@
 
 use super::{List, Nullable, Spanned};
 use crate::syntax::problem::Span;
-use crate::types::{Acks, Partitioner};
-use crate::types::{Distribution, Portion, WhenFull};
+use crate::types::{Acks, Distribution, Partitioner, Portion, WhenFull};
 use clock::Duration;
 use policy::OutcomeSet;
 use policy::config::{

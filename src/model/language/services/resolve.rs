@@ -20,8 +20,10 @@ use crate::language::services::pools::resolve_pools;
 use crate::language::services::replication::resolve_replication;
 use crate::language::services::standby::{leader_discovery, resolve_standby};
 use crate::language::steps::resolve_steps;
-use crate::types::{Balancing, Lifecycle, PeriodicJob, Place, Recycle, Server};
-use crate::types::{Contention, Endpoint, Service, ServiceId, Threading};
+use crate::types::{
+    Balancing, Contention, Endpoint, Lifecycle, PeriodicJob, Place, Recycle, Server, Service,
+    ServiceId, Threading,
+};
 use policy::config::{Codel, Discipline};
 
 pub(super) fn service(

@@ -1,7 +1,6 @@
 //! The values that presets imply, as a model would write them.
 
-use crate::{FailoverAgent, effective_layers_in};
-use crate::{MessageQueue, Model, Sharing, Sources};
+use crate::{FailoverAgent, MessageQueue, Model, Sharing, Sources, effective_layers_in};
 use clock::Duration;
 use serde_json::{Value, json};
 

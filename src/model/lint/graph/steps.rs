@@ -1,8 +1,7 @@
 //! Reduces steps to the few operations that the rules compute with.
 
 use super::{Graph, Op, Time};
-use crate::types::Step;
-use crate::types::{CacheContent, Transaction};
+use crate::types::{CacheContent, Step, Transaction};
 
 impl Graph<'_> {
     /// The site of the next call; steps are reduced in the order in which their sites are listed.

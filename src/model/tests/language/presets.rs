@@ -2,8 +2,7 @@
 
 use crate::{around_layers, around_steps, model};
 use serde_json::{Value as Json, json};
-use stormglass_model::effective_layers;
-use stormglass_model::{Loaded, Set, edited, read, schema};
+use stormglass_model::{Loaded, Set, edited, effective_layers, read, schema};
 
 fn loaded(text: &str, sets: &[Set]) -> Loaded {
     read(text, "some/model.yaml", &(), sets)

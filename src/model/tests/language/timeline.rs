@@ -3,8 +3,9 @@
 use super::SHELF;
 use clock::Instant;
 use proptest::prelude::*;
-use stormglass_model::{Event, EventId, has_disturbances, timeline, without_faults};
-use stormglass_model::{Loaded, Model, Set, Source, read};
+use stormglass_model::{
+    Event, EventId, Loaded, Model, Set, Source, has_disturbances, read, timeline, without_faults,
+};
 
 const SYSTEM: &str = "
 run: {duration: 200s}

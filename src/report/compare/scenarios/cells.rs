@@ -6,10 +6,9 @@ use crate::units::{NOTHING, joined, only_if};
 use crate::words::metric::metric;
 use crate::words::slo::label_of;
 use itertools::Itertools;
-use study::Unit;
 use study::objectives::{Compliance, Objective, ObjectiveVerdict, Verdict};
 use study::record::Estimate;
-use study::{Figure, Kind, MetricKey, ScenarioTable, TableColumn, TableRow, at_stake};
+use study::{Figure, Kind, MetricKey, ScenarioTable, TableColumn, TableRow, Unit, at_stake};
 
 /// A run has collapsed if it loses so many times the work of the best run, and this share more. Noise stays below that.
 const COLLAPSE_FACTOR: f64 = 3.0;

@@ -12,9 +12,8 @@ use crate::style::Tone;
 use crate::units::{joined, only_if, recovery_time};
 use crate::words::metric::{is_maximum, metric};
 use itertools::Itertools;
-use study::Unit;
 use study::objectives::{Objective, Verdict};
-use study::{Figure, Kind, MetricKey, ScenarioTable, TableRow};
+use study::{Figure, Kind, MetricKey, ScenarioTable, TableRow, Unit};
 
 /// The most metrics of a scenario on a terminal without `--verbose`.
 const MAX_METRICS: usize = 8;

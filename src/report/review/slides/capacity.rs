@@ -10,10 +10,9 @@ use crate::style::Tone;
 use crate::units::{objective_name, only_if, plural, target};
 use crate::words::capital;
 use itertools::{Itertools, chain};
-use study::MetricKey;
-use study::Unit;
 use study::objectives::{Objective, Verdict};
 use study::review::{Case, Headroom, Review};
+use study::{MetricKey, Unit};
 
 /// From this utilization on, queueing delay rises steeply.
 const HIGH_UTILIZATION: f64 = 0.7;

@@ -7,10 +7,9 @@ use crate::units::{availability, count, joined, only_if, percent, plural, second
 use crate::words::doubts::is_incomplete;
 use crate::words::slo::{LOST_MESSAGES, harm, label, measured, target};
 use itertools::Itertools;
-use study::Unit;
 use study::objectives::Verdict;
 use study::record::{Budget, Harm, ObjectiveRecord, RunRecord};
-use study::{Figure, Kind, MetricKey};
+use study::{Figure, Kind, MetricKey, Unit};
 
 /// A sign and its colour.
 pub(crate) type Mark = (&'static str, Tone);

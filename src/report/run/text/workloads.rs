@@ -9,9 +9,8 @@ use crate::units::{
 };
 use itertools::Itertools;
 use std::cmp::Reverse;
-use study::Unit;
 use study::record::{Entry, RunRecord};
-use study::{Kind, MetricKey, Recovered};
+use study::{Kind, MetricKey, Recovered, Unit};
 
 /// Those that miss an SLO first, then by their failures and their requests.
 pub(super) fn worst_first(record: &RunRecord) -> Vec<(&String, &Entry)> {

@@ -4,8 +4,9 @@ use crate::diagnosis::units::{count, duration, figure, share};
 use crate::measure::causes::event_label;
 use crate::record::limits::{WrittenEvent, short_location};
 use itertools::Itertools;
-use model::{CrashMode, Distribution, FaultKind, Model, Place, Source, Sources};
-use model::{Event, EventId, timeline};
+use model::{
+    CrashMode, Distribution, Event, EventId, FaultKind, Model, Place, Source, Sources, timeline,
+};
 
 /// The events of a model. A load that only changes in the warm-up is the usual one, and no event.
 pub(crate) fn events(model: &Model, warmup_s: f64) -> impl Iterator<Item = Event> {

@@ -5,8 +5,10 @@ use super::events::written_events;
 use crate::record::limits::{Limit, Limits, Origin, file_name, short_location};
 use crate::record::{RunRecord, edge};
 use itertools::{Itertools, chain};
-use model::{Key, call_sites, effective_value, forms_in_schema, keys_within, pool_conflicts};
-use model::{Model, Sources, parse_quantity};
+use model::{
+    Key, Model, Sources, call_sites, effective_value, forms_in_schema, keys_within, parse_quantity,
+    pool_conflicts,
+};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -5,12 +5,8 @@ use crate::measure::figures::deployment::changes;
 use crate::record::edge;
 use crate::record::mechanism::Mechanism;
 use crate::record::{Cause, CauseKind, DueKind, DueTo};
-use cluster::Detail;
-use cluster::{EdgeId, Link, RootCause};
-use model::EventId;
-use model::Step;
-use model::Target;
-use model::{FaultKind, Model};
+use cluster::{Detail, EdgeId, Link, RootCause};
+use model::{EventId, FaultKind, Model, Step, Target};
 
 impl ModelParts<'_> {
     pub(super) fn chain(&self, links: &[(Link, Option<Detail>)]) -> Vec<Cause> {

@@ -4,8 +4,7 @@ use super::{Row, Table};
 use crate::measure::metrics::Better::{Less, More};
 use crate::measure::metrics::Unit::Count;
 use clock::Instant;
-use cluster::CensusExtremes;
-use cluster::Counters;
+use cluster::{CensusExtremes, Counters};
 use model::{Disruption, disruptions_of, is_reconciled};
 use std::collections::BTreeMap;
 

@@ -15,8 +15,7 @@ use crate::measure::metrics::Unit::{Count, Ratio};
 use crate::measure::observed::per;
 use clock::{Duration, Instant};
 use cluster::MessageFact;
-use model::Acks;
-use model::Model;
+use model::{Acks, Model};
 use stats::{Backlog, Gauge, Histogram};
 
 /// Counts the events of one queue.

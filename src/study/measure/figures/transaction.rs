@@ -10,8 +10,7 @@ use crate::measure::metrics::Unit::{Count, Milliseconds, Ratio};
 use crate::measure::observed::per;
 use crate::record::Value;
 use clock::{Duration, Instant};
-use cluster::TransactionFact;
-use cluster::{OverdueTransactions, UnfinishedTransaction};
+use cluster::{OverdueTransactions, TransactionFact, UnfinishedTransaction};
 use stats::Histogram;
 
 /// Counts the events of the transactions of one step.

@@ -9,8 +9,7 @@ use crate::measure::metrics::Better::{Less, More, Neither};
 use crate::measure::metrics::Unit::{PerSecond, Ratio};
 use crate::measure::observed::per;
 use crate::measure::sample::RestOfPeriod;
-use model::Model;
-use model::Source;
+use model::{Model, Source};
 
 /// A workload in one replication, or in a part of it.
 #[derive(Clone, Copy, PartialEq, Debug)]

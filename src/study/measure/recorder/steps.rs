@@ -8,8 +8,7 @@ use crate::measure::schedule::{Schedule, window_length};
 use crate::measure::windows::{QUANTILES, Windows, WorkloadWindow};
 use clock::{Duration, Instant};
 use cluster::{Counters, Latencies};
-use model::Model;
-use model::timeline;
+use model::{Model, timeline};
 
 const SHORTEST: Duration = Duration::from_millis(50);
 /// Steps are as long as the windows of a run that has this many, and that lasts from the event until now.

@@ -11,8 +11,7 @@ use crate::measure::schedule::Schedule;
 use crate::measure::windows::{Windows, WorkloadWindow};
 use crate::record::unit::Better;
 use clock::Instant;
-use model::timeline;
-use model::{Model, Source};
+use model::{Model, Source, timeline};
 use policy::Outcome;
 use stats::{Summary, share_interval};
 

@@ -10,8 +10,7 @@ use crate::measure::within_run::is_steady;
 use clock::Duration;
 use model::Model;
 use policy::config::LayerConfig;
-use stats::Histogram;
-use stats::Transient;
+use stats::{Histogram, Transient};
 use std::collections::BTreeMap;
 use std::mem::take;
 

@@ -5,8 +5,9 @@ use super::entry::{DEPLOYMENTS, Element, Entry, FAULTS, Kind, PUSHES, Way};
 use super::places::place_keys;
 use super::rates::{Rate, is_assumed};
 use clock::Duration;
-use model::{CrashMode, FaultKind, Loaded, Model, Occurrence, Sources};
-use model::{fault_events, parse_duration};
+use model::{
+    CrashMode, FaultKind, Loaded, Model, Occurrence, Sources, fault_events, parse_duration,
+};
 use serde_json::Value;
 
 /// The model's own entries, each with whether it recurs, and so has a rate.

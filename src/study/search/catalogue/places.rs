@@ -2,8 +2,7 @@
 
 use super::entry::{Hit, Scope};
 use itertools::Itertools;
-use model::call_sites;
-use model::{Model, Part, Place, ServiceId};
+use model::{Model, Part, Place, ServiceId, call_sites};
 use serde_json::{Map, Value};
 use std::collections::BTreeSet;
 

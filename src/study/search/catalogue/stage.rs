@@ -13,8 +13,9 @@ use crate::trials::scales::Scales;
 use crate::trials::times::Times;
 use clock::{Duration, Instant};
 use itertools::Itertools;
-use model::without_faults;
-use model::{Dimension, Loaded, Model, RateProfile, RateSegment, Set, Source, parse_quantity};
+use model::{
+    Dimension, Loaded, Model, RateProfile, RateSegment, Set, Source, parse_quantity, without_faults,
+};
 use serde_json::Value;
 use std::ops::Deref;
 use std::sync::Arc;

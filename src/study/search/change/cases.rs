@@ -6,8 +6,7 @@ use crate::search::catalogue::{
     dependencies, surging,
 };
 use crate::trials::times::Times;
-use model::call_sites;
-use model::{Model, Part, Place, Scenario, ServiceId, Set};
+use model::{Model, Part, Place, Scenario, ServiceId, Set, call_sites};
 use std::collections::BTreeMap;
 
 const SURGE: f64 = 2.0;

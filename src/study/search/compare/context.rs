@@ -6,8 +6,9 @@ use crate::measure::topology::topology;
 use crate::record::Topology;
 use crate::trials::changed::changed_paths;
 use itertools::{Itertools, chain};
-use model::{Caller, Event, EventId, call_sites, peak_offered_rate};
-use model::{Loaded, Model, Set, Source, Workload};
+use model::{
+    Caller, Event, EventId, Loaded, Model, Set, Source, Workload, call_sites, peak_offered_rate,
+};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value as Json;

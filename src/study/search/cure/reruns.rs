@@ -20,8 +20,7 @@ use crate::trials::incident::{MIN_RERUNS, RunCost};
 use crate::trials::progress::Progress;
 use crate::trials::run::{Options, run_with_profile};
 use itertools::Itertools;
-use model::{Loaded, Model, Set, Template};
-use model::{timeline, without_faults};
+use model::{Loaded, Model, Set, Template, timeline, without_faults};
 
 /// An event or a setting, and the changes that leave it out.
 struct Candidate {

@@ -20,8 +20,7 @@ use crate::trials::stress::{self, loss};
 use crate::trials::times::Times;
 use clock::Duration;
 use itertools::Itertools;
-use model::{Event, EventId, Step, timeline};
-use model::{LatencyQuantile, Model, QuantileLimits, Set};
+use model::{Event, EventId, LatencyQuantile, Model, QuantileLimits, Set, Step, timeline};
 
 /// The seconds that are kept before an event and after an incident, so that queues and breakers are as they would be.
 const MARGINS_S: (f64, f64) = (5.0, 5.0);

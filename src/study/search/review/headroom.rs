@@ -14,8 +14,7 @@ use crate::trials::effort::{Depth, Effort};
 use crate::trials::peak::{scaled_out, scaling};
 use crate::trials::quantity::significant;
 use itertools::Itertools;
-use model::Model;
-use model::is_stateful;
+use model::{Model, is_stateful};
 
 /// The width of the interval of a capacity, as a share of it.
 const WITHIN: f64 = 0.08;

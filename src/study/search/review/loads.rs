@@ -14,8 +14,7 @@ use crate::trials::load::Load;
 use crate::trials::quantity::significant;
 use clock::Duration;
 use itertools::Itertools;
-use model::is_stateful;
-use model::{Model, Set};
+use model::{Model, Set, is_stateful};
 use std::cmp::Reverse;
 
 /// The mean load has a row of its own below this share of the peak.

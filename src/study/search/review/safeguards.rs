@@ -10,9 +10,9 @@ use crate::search::catalogue::{self, DEPLOYMENTS, catalogue, yaml};
 use crate::search::cure::{Id, Lever, Recipe, listed, moved};
 use itertools::Itertools;
 use model::{
-    CallSite, Caller, EndpointKind, EventId, Step, endpoint_kind, timeline, written_calls,
+    CallSite, Caller, EndpointKind, EventId, Loaded, Model, RollbackMode, Set, Step, Target,
+    endpoint_kind, timeline, written_calls,
 };
-use model::{Loaded, Model, RollbackMode, Set, Target};
 
 const ROLLBACK: &str = "{mode: automatic, detect: {error_rate: 10%, over: 10s}}";
 

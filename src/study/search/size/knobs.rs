@@ -8,8 +8,7 @@ use crate::search::price;
 use crate::trials::bench::Bench;
 use crate::trials::knob::Knob;
 use crate::trials::quantity::{number, written};
-use model::is_stateful;
-use model::{Dimension, Loaded, Model, Placement, Set, parse_quantity};
+use model::{Dimension, Loaded, Model, Placement, Set, is_stateful, parse_quantity};
 use std::str::FromStr;
 use std::sync::Arc;
 

@@ -4,8 +4,7 @@ use super::Survive;
 use crate::record::bottleneck::{Bottleneck, Limit, Resource};
 use clock::Duration;
 use itertools::Itertools;
-use model::is_stateful;
-use model::{Model, Scheduling, ServiceId};
+use model::{Model, Scheduling, ServiceId, is_stateful};
 
 /// Instances that move to other nodes within this time are back when a loss is measured.
 pub(super) const QUICK_MOVE: Duration = Duration::from_secs(30);

@@ -11,8 +11,7 @@ use super::plan::RunLength;
 use crate::measure::wanted::Wanted;
 use crate::search::hash::digest;
 use crate::trials::evaluate::each;
-use model::model_of_cell;
-use model::{Experiment, Model, Replications, Report, Set, Template, Warmup};
+use model::{Experiment, Model, Replications, Report, Set, Template, Warmup, model_of_cell};
 use std::collections::BTreeMap;
 use std::fmt::Debug;
 

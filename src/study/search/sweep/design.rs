@@ -3,8 +3,7 @@
 use super::{Outline, is_condition};
 use crate::search::shell::kept_flags;
 use crate::trials::fairness::changes_conditions;
-use model::{Experiment, Sampling, Set, Template};
-use model::{SCENARIO, StatedDesign, split_scenario};
+use model::{Experiment, SCENARIO, Sampling, Set, StatedDesign, Template, split_scenario};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 

@@ -12,9 +12,10 @@ use crate::search::catalogue::yaml;
 use crate::search::cure::{Amount, Setting, Software, policy_settings};
 use crate::trials::progress::Progress;
 use itertools::Itertools;
-use model::effective_layers;
-use model::{CallSite, EndpointKind, call_sites, endpoint_kind};
-use model::{Experiment, Loaded, Set, Template};
+use model::{
+    CallSite, EndpointKind, Experiment, Loaded, Set, Template, call_sites, effective_layers,
+    endpoint_kind,
+};
 
 const SLOW_CALL: &str = "circuit_breaker.slow_call";
 /// The slow-call thresholds that are tried, as shares of a policy's shortest timeout, or else of so many milliseconds.

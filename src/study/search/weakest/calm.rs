@@ -10,8 +10,7 @@ use crate::trials::baseline::Baseline;
 use crate::trials::conditions::Conditions;
 use crate::trials::effort::Effort;
 use crate::trials::quantity::significant;
-use model::without_faults;
-use model::{Loaded, Set, Source};
+use model::{Loaded, Set, Source, without_faults};
 
 /// With less availability, there is nothing left for faults to break.
 const MIN_AVAILABILITY: f64 = 0.5;

@@ -2,9 +2,8 @@
 //! precisely than with independent runs. Measured with the model that the README shows.
 
 use std::path::Path;
-use stormglass_study::Progress;
-use stormglass_study::Ranking;
 use stormglass_study::compare::{ComparePlan, Correction, Setting};
+use stormglass_study::{Progress, Ranking};
 
 fn setting(name: &str, sets: &[&str]) -> Setting {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");

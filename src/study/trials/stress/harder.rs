@@ -8,8 +8,7 @@ use crate::trials::conditions::{Conditions, LoadLevel};
 use crate::trials::quantity::{number, written};
 use crate::trials::times::Times;
 use itertools::{Itertools, chain};
-use model::{Dimension, Loaded, Set, parse_quantity};
-use model::{Key, keys_within};
+use model::{Dimension, Key, Loaded, Set, keys_within, parse_quantity};
 
 /// A real processor drifts by so much within an hour.
 const SLOWER: f64 = 1.2;

@@ -24,8 +24,7 @@ use crate::trials::outcome::Outcome;
 use crate::trials::regression::{Regression, Rules, Worse, regressions};
 use crate::trials::times::Times;
 use crate::trials::variant::Variant;
-use model::{Loaded, Set};
-use model::{has_disturbances, without_faults};
+use model::{Loaded, Set, has_disturbances, without_faults};
 use std::cell::OnceCell;
 
 const HARDER: [Stress; 2] = [Stress::HarderTriggers, Stress::MoreLoad];

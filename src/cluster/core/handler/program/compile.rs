@@ -3,10 +3,9 @@
 use super::{Hold, Op, Pc, Program, REFRESH, ServedBy, StepSite};
 use crate::core::{NONE, sampler};
 use model::{
-    Cache, Condition, HoldUsage, Model, Policy, PolicyId, Reads, Revision, Service, ServiceId,
-    Target, VariableId,
+    Cache, Caller, Changeable, Condition, HoldUsage, Model, Policy, PolicyId, Reads, Revision,
+    Service, ServiceId, Step, Target, VariableId, with_wider_holds,
 };
-use model::{Caller, Changeable, Step, with_wider_holds};
 use std::collections::BTreeMap;
 use std::ops::Range;
 

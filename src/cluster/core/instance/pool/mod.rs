@@ -12,8 +12,7 @@ use branches::Kept;
 use clock::{Duration, Instant};
 use connections::Connections;
 use engine::{Keyed, stream_key};
-use model::Step;
-use model::{Model, PoolOrder};
+use model::{Model, PoolOrder, Step};
 use std::collections::BTreeSet;
 
 /// All pools of a world.

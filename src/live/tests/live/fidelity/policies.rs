@@ -34,7 +34,7 @@ pub(crate) fn fallback() -> impl Strategy<Value = LayerConfig> {
 
 pub(crate) fn timeout() -> impl Strategy<Value = LayerConfig> {
     prop_oneof![
-        span().prop_map(|d| LayerConfig::timeout(d)),
+        span().prop_map(LayerConfig::timeout),
         (1u32..120_000).prop_map(|source| LayerConfig::Timeout(Span::Sampled(source).into())),
     ]
 }
@@ -561,6 +561,6 @@ pub(crate) fn whole_milliseconds() -> impl Strategy<Value = LayerConfig> {
         retry,
         breaker(),
         bulkhead,
-        whole_span().prop_map(|d| LayerConfig::timeout(d)),
+        whole_span().prop_map(LayerConfig::timeout),
     ]
 }

@@ -136,7 +136,7 @@ impl Protocol for Sagas {
                 {
                     return out.push(Action::Send(from, Message::Undone(step)));
                 }
-                if msg.to_orchestrator() {
+                if matches!(msg, Message::Answer { .. } | Message::Undone(_)) {
                     m.orchestrator.on_message(now, from, msg, out);
                 } else {
                     m.participant.on_message(from, msg, out);

@@ -8,8 +8,7 @@ use crate::search::cure::amount::Amount;
 use crate::search::cure::change::{Caveat, Edit, Lever};
 use clock::{Duration, Instant};
 use itertools::Itertools;
-use model::Step;
-use model::{Dimension, ServiceId, Set, Source, Target};
+use model::{Dimension, ServiceId, Set, Source, Step, Target};
 use serde_json::Value;
 
 /// Adds a layer to the admission of a service. `None` if it has one of that kind, unless that `may_repeat`.

@@ -5,8 +5,7 @@ use super::site::{Site, edit};
 use crate::search::catalogue::yaml;
 use crate::search::cure::amount::Amount;
 use crate::search::cure::change::{Caveat, Lever};
-use model::{BALANCER_SETTINGS, EventId, is_stateful, timeline};
-use model::{Discovery, ServiceId, Set};
+use model::{BALANCER_SETTINGS, Discovery, EventId, ServiceId, Set, is_stateful, timeline};
 use policy::config::EjectionRules;
 use serde_json::Value;
 

@@ -9,8 +9,7 @@ use crate::search::catalogue::yaml;
 use crate::search::cure::amount::Amount;
 use crate::search::cure::change::{Caveat, Edit, Fact, Lever};
 use itertools::Itertools;
-use model::word;
-use model::{Dimension, Set};
+use model::{Dimension, Set, word};
 use serde_json::Value;
 
 /// Timeouts, as multiples of the usual time of a call. The first never fires without a fault.

@@ -6,11 +6,9 @@ use crate::search::catalogue::yaml;
 use crate::search::cure::amount::Amount;
 use crate::search::cure::change::{Caveat, Edit, Fact, Lever};
 use model::{
-    Dimension, Discovery, Fault, Place, Placement, ScaleMetric, Scheduling, ServiceId, Set,
-    Threading,
-};
-use model::{
-    Disruption, EndpointKind, Step, disruptions_of, endpoint_kind, is_stateful, written_calls,
+    Dimension, Discovery, Disruption, EndpointKind, Fault, Place, Placement, ScaleMetric,
+    Scheduling, ServiceId, Set, Step, Threading, disruptions_of, endpoint_kind, is_stateful,
+    written_calls,
 };
 use serde_json::{Value, json};
 

@@ -4,8 +4,10 @@ use super::site::Site;
 use crate::search::catalogue::yaml;
 use crate::search::cure::amount::{Amount, with_times};
 use crate::search::is_within;
-use model::{Dimension, Loaded, Set};
-use model::{Key, ModelPath, Role, effective_layers, forms_in_schema, keys_within, word};
+use model::{
+    Dimension, Key, Loaded, ModelPath, Role, Set, effective_layers, forms_in_schema, keys_within,
+    word,
+};
 use serde_json::Value;
 
 /// The amounts for a key that has none, or 0.

@@ -27,8 +27,7 @@ use super::leads::Leads;
 use crate::diagnosis::Effort;
 
 pub(crate) use keys::{Setting, policy_settings};
-use model::{Loaded, Model};
-use model::{conflicts, rough_idle_time_ns};
+use model::{Loaded, Model, conflicts, rough_idle_time_ns};
 pub(super) use owner::values_within;
 use owner::{Owner, Part};
 use site::Site;

@@ -3,8 +3,10 @@
 use super::software::Software;
 use crate::search::cure::change::listed;
 use itertools::Itertools;
-use model::{CallSite, EventId, call_sites, endpoint_kind, timeline, written_calls};
-use model::{FaultKind, Loaded, Model, QueueId, ServiceId, Target};
+use model::{
+    CallSite, EventId, FaultKind, Loaded, Model, QueueId, ServiceId, Target, call_sites,
+    endpoint_kind, timeline, written_calls,
+};
 use serde_json::Value;
 
 pub(super) enum Part {

@@ -6,8 +6,7 @@ use super::site::{Site, edit};
 use crate::search::catalogue::yaml;
 use crate::search::cure::amount::Amount;
 use crate::search::cure::change::{Caveat, Lever};
-use model::word;
-use model::{ModelPath, timeline};
+use model::{ModelPath, timeline, word};
 
 fn automatic(window: &str) -> String {
     format!("{{mode: automatic, detect: {{error_rate: 5%, over: {window}}}}}")

@@ -10,8 +10,10 @@ use crate::search::cure::change::{Caveat, Edit, Id, Lever};
 use crate::search::is_within;
 use crate::trials::quantity::significant;
 use itertools::Itertools;
-use model::{Dimension, Scheduling, Set, Threading, parse_quantity};
-use model::{EventId, Role, forms_in_schema, timeline, word};
+use model::{
+    Dimension, EventId, Role, Scheduling, Set, Threading, forms_in_schema, parse_quantity,
+    timeline, word,
+};
 use serde_json::{Value, json};
 
 /// The multiples of today's amount that are tried. Hardware has small steps, as each costs money, and ends early.

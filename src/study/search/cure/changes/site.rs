@@ -6,8 +6,10 @@ use crate::diagnosis::Effort;
 use crate::search::cure::change::{Caveat, Edit, Fact, Lever, listed};
 use crate::search::cure::leads::Leads;
 use itertools::Itertools;
-use model::{EndpointKind, effective_value, endpoint_kind, is_stateful, timeline};
-use model::{Loaded, Model, ServiceId, Set, Target};
+use model::{
+    EndpointKind, Loaded, Model, ServiceId, Set, Target, effective_value, endpoint_kind,
+    is_stateful, timeline,
+};
 use serde_json::Value;
 
 /// An owner with its value in the model.

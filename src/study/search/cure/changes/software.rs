@@ -10,8 +10,7 @@ use crate::search::cure::amount::Amount;
 use crate::search::cure::change::{Id, Lever};
 use crate::search::is_within;
 use itertools::Itertools;
-use model::CallSite;
-use model::{Loaded, ServiceId};
+use model::{CallSite, Loaded, ServiceId};
 use serde_json::Value;
 
 /// No configuration states a shorter time reliably: Envoy takes it for 0.

@@ -9,8 +9,7 @@ use crate::search::cure::change::{Caveat, Edit, Lever};
 use crate::search::is_within;
 use crate::trials::quantity::{number, written};
 use itertools::Itertools;
-use model::{Dimension, Set, Target};
-use model::{Step, is_stateful, written_calls};
+use model::{Dimension, Set, Step, Target, is_stateful, written_calls};
 use serde_json::{Value, json};
 
 /// From this length on, a constant wait keeps its callers in step, as that of a long poll does.

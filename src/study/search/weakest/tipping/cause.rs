@@ -16,8 +16,7 @@ use crate::search::cure::Leads;
 use crate::search::overlap;
 use crate::trials::bench::Bench;
 use itertools::Itertools;
-use model::written_calls;
-use model::{Discovery, Loaded, Model};
+use model::{Discovery, Loaded, Model, written_calls};
 use std::mem::{Discriminant, discriminant};
 
 /// The most events for the run of a model as it is written.

@@ -8,8 +8,7 @@ use crate::measure::exposure::{Hit, publishers};
 use crate::measure::lost_work::{message_limit, request_limit};
 use crate::measure::topology::falls_back;
 use crate::search::catalogue::{self, Kind};
-use model::Model;
-use model::{call_sites, fault_events};
+use model::{Model, call_sites, fault_events};
 
 /// The seconds that callers may take to avoid an instance that has failed, which is one period of Kubernetes' probes.
 const NOTICING_S: f64 = 10.0;

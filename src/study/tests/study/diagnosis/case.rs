@@ -2,10 +2,9 @@
 
 use model::{Set, Template};
 use std::path::Path;
-use stormglass_study::Diagnosis;
 use stormglass_study::cure::confirm_triggers;
 use stormglass_study::record::RunRecord;
-use stormglass_study::{Options, Progress, run};
+use stormglass_study::{Diagnosis, Options, Progress, run};
 
 /// A model with changes.
 #[derive(Clone)]

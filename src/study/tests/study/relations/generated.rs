@@ -2,8 +2,7 @@
 //! advice, and where it is silent, the fault does that harm in none.
 
 use super::{Example, failed, failed_or_late};
-use model::Set;
-use model::conflicts;
+use model::{Set, conflicts};
 use rand_xoshiro::Xoshiro256PlusPlus;
 use rand_xoshiro::rand_core::{Rng, SeedableRng};
 use std::ops::RangeInclusive;

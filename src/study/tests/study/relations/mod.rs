@@ -3,8 +3,7 @@
 
 mod generated;
 
-use model::conflicts;
-use model::{Loaded, Set};
+use model::{Loaded, Set, conflicts};
 use stormglass_study::record::RunRecord;
 use stormglass_study::{Options, Progress, run};
 
