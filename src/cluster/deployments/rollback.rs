@@ -142,7 +142,6 @@ impl Deployments {
                 core.revert_push(push as usize);
                 self.await_propagation(core, number, core.pushes.serial);
             }
-
             ChangeTarget::Version {
                 service,
                 strategy: Strategy::BlueGreen,

@@ -8,7 +8,6 @@ use clock::{Duration, Instant};
 use engine::random::mix;
 use engine::{Bits, Keyed, Sampler, stream_key};
 use model::{MessageQueue, Model, RebalanceProtocol, WhenFull};
-
 use protocol::broker::{
     self, Backoff, Broker, Checker, Config, Coordinator, Deduplicator, GroupConfig, GroupProtocol,
     Sharing,
@@ -56,7 +55,6 @@ pub(super) struct HostedQueue {
     pub(super) truncated: u64,
     /// The shortest time from a delivery to the answer that it has failed.
     pub(super) min_failure: Duration,
-
     force: Sampler,
     /// The number of forced writes so far, each of which has its own draws.
     forces: u64,
@@ -198,7 +196,6 @@ impl HostedQueue {
             clients: 0..0,
             phase_key: stream_key(seed, replication, &queue.name, "phases"),
             truncated: 0,
-
             force: sampler::lower(&queue.force),
             forces: 0,
             key: stream_key(seed, replication, &queue.name, "force"),

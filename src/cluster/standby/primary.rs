@@ -21,7 +21,6 @@ pub(super) struct Primary {
     promotion: Sampler,
     agent: Option<FailoverAgent>,
     voters: Voters,
-
     stream: Stream,
     failover: Option<Failover>,
     /// Since when no instance has the role. A primary that is only cut off still has it.
@@ -72,7 +71,6 @@ impl Primary {
             promotion,
             agent: model.services[number].failover_agent(),
             voters: Voters::new(model, core, number),
-
             stream: Stream::new(stream_key(seed, replication, &path, "promotion")),
             failover: None,
             vacant_since: None,

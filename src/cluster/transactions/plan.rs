@@ -44,7 +44,6 @@ pub(crate) struct Plan {
     pub(crate) coordinator: Option<u32>,
     pub(crate) timeout: Duration,
     pub(crate) retry: Duration,
-
     /// For TCC: how long a reservation is valid.
     pub(crate) reserved_for: Option<Duration>,
     pub(crate) force: Sampler,
@@ -123,7 +122,6 @@ impl Plan {
             coordinator: coordinator.map(|service| service as u32),
             timeout: transaction.prepare_timeout,
             retry: transaction.retry_interval,
-
             reserved_for: match transaction.protocol {
                 TransactionProtocol::Tcc { reserved_for, .. } => Some(reserved_for),
                 _ => None,

@@ -210,7 +210,6 @@ pub(crate) fn resolve(
             }),
             goes_back: back_to.is_some(),
         });
-
         pushes.push(Push {
             at: Instant::ZERO + push.at,
             config: back_to.unwrap_or(changes.len() as u32),

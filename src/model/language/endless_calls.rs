@@ -258,7 +258,7 @@ fn of_step(step: &Step, inner: &[Course], model: &Model, ends: &Ends) -> Termina
             ..
         } => {
             let call = of_calls(
-                &model.with_fallbacks_under(&model.policies, *target, *policy),
+                &model.with_fallbacks(&model.policies, *target, *policy),
                 model,
                 ends,
             );

@@ -21,7 +21,6 @@ pub(super) fn check(
     let slo = &graph.model.slo.queues;
     for (number, queue) in graph.model.queues.iter().enumerate() {
         let path = format!("queues.{}", queue.name);
-
         if let Some(broker) = queue.broker.map(|broker| &graph.model.services[broker])
             && broker.instances > 1
             && (queue.is_kafka || queue.acks == Acks::Majority)

@@ -3,7 +3,6 @@
 use super::graph::Graph;
 use super::rules;
 use super::warnings::Warnings;
-
 use crate::types::calls::{CallKind, CallSite, Caller, sites_of};
 use crate::types::{Model, Step, TransactionKeys, TransactionProtocol};
 use policy::config::{HedgeDelay, LayerConfig};

@@ -264,7 +264,7 @@ impl Walk<'_> {
     fn call(&mut self, path: &str, target: Target, policy: Option<PolicyId>, is_optional: bool) {
         let (model, mut kind) = (self.model, CallKind::Direct);
         for (target, policy) in
-            model.with_fallbacks_under(policies_in(model, self.revision), target, policy)
+            model.with_fallbacks(policies_in(model, self.revision), target, policy)
         {
             let site = self.add(path, kind, target);
             (site.policy, site.is_optional) = (policy, is_optional);
@@ -289,7 +289,6 @@ impl Walk<'_> {
             Step::Transaction(ref transaction) => {
                 for (index, part) in transaction.participants.iter().enumerate() {
                     let path = format!("{path}.transaction.participants.{index}");
-
                     self.add(&path, CallKind::Participant, part.work).policy = part.policy;
                     for target in part.undo.into_iter().chain(part.confirm) {
                         self.add(&path, CallKind::Completion, target);

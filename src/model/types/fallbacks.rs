@@ -15,22 +15,13 @@ pub struct FallbackCall {
 }
 
 impl Model {
-    /// A call, and then the calls that fallbacks make while all before have failed. No endpoint is called twice.
-    pub fn with_fallbacks(
-        &self,
-        target: Target,
-        policy: Option<PolicyId>,
-    ) -> Vec<(Target, Option<PolicyId>)> {
-        self.with_fallbacks_under(&self.policies, target, policy)
-    }
-
-    /// The same for all calls in the endpoints of a service, in the order of the file.
+    /// The calls in the endpoints of a service with those of their fallbacks, in the order of the file.
     pub fn calls_of(&self, service: &Service) -> Vec<(Target, Option<PolicyId>)> {
         let mut calls = Vec::new();
         for endpoint in &service.endpoints {
             Step::walk(&endpoint.steps, &mut |step| {
                 if let Step::Call { target, policy, .. } = step {
-                    calls.extend(self.with_fallbacks(*target, *policy));
+                    calls.extend(self.with_fallbacks(&self.policies, *target, *policy));
                 }
             });
         }
@@ -39,10 +30,12 @@ impl Model {
 
     /// The same for all workloads and then all services, each call with the name of its caller.
     pub fn calls(&self) -> impl Iterator<Item = (&str, Target, Option<PolicyId>)> {
-        let workloads = self
-            .workloads
-            .iter()
-            .map(|it| (&*it.name, self.with_fallbacks(it.target, it.policy)));
+        let workloads = self.workloads.iter().map(|it| {
+            (
+                &*it.name,
+                self.with_fallbacks(&self.policies, it.target, it.policy),
+            )
+        });
         let services = self
             .services
             .iter()
@@ -55,8 +48,8 @@ impl Model {
         })
     }
 
-    /// As [`with_fallbacks`](Self::with_fallbacks), under other policies, such as those of a revision.
-    pub fn with_fallbacks_under(
+    /// A call, and then the calls that the fallbacks of these policies make while all before have failed. No endpoint is called twice.
+    pub fn with_fallbacks(
         &self,
         policies: &[Policy],
         target: Target,

@@ -24,7 +24,6 @@ pub struct Model {
     pub slo: Slo,
     /// At least one.
     pub zones: Vec<Zone>,
-
     /// Latency and loss of messages.
     pub network: Network,
     /// In the order of the file.

@@ -21,7 +21,7 @@ pub fn topology(model: &Model) -> Topology {
     let of_workloads = model
         .workloads
         .iter()
-        .map(|it| model.with_fallbacks(it.target, it.policy));
+        .map(|it| model.with_fallbacks(&model.policies, it.target, it.policy));
     let of_services = model.services.iter().map(|it| model.calls_of(it));
     for (at, calls) in of_workloads.chain(of_services).enumerate() {
         for (target, _) in calls {

@@ -85,7 +85,7 @@ impl Core {
         let workloads = workloads.map(|(w, it)| {
             (
                 Caller::Workload(w),
-                model.with_fallbacks(it.target, it.policy),
+                model.with_fallbacks(&model.policies, it.target, it.policy),
             )
         });
         let steps = self

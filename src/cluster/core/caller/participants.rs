@@ -25,7 +25,6 @@ impl Core {
             }
             for part in &transaction.participants {
                 let (caller, targets) = participant_calls(model, own, &transaction, part);
-
                 for policy in self.revisions_of(model, caller, part.policy) {
                     self.add_participant_site(model, existing, (caller, part.work, policy));
                 }

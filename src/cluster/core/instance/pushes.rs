@@ -185,7 +185,6 @@ impl Core {
         self.pushes.serial += 1;
         // Autoscalers and drained places follow this one, so it must be prepared too.
         self.config_for(None);
-
         self.notify(Notice::ConfigPushed);
     }
 

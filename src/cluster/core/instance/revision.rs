@@ -43,7 +43,6 @@ impl Revisions {
             let version = (deployment.service as u32, deployment.version);
             introduced_by.get_or_insert_with(version, || number);
         }
-
         Self {
             parts: Parts::of(model),
             list: Table::default(),

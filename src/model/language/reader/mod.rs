@@ -56,7 +56,6 @@ pub(crate) struct Reader<'a> {
     pub(crate) burn_rates: Vec<Span>,
     /// Whether the model is read again, with changes that are made while it runs.
     pub(crate) is_revision: bool,
-
     /// The names of the policies that have a `fallback`.
     pub(crate) policies_with_fallback: Vec<String>,
     /// The calls that fallbacks make, each once.
@@ -85,7 +84,6 @@ impl<'a> Reader<'a> {
             policy_spans: Vec::new(),
             burn_rates: Vec::new(),
             is_revision: false,
-
             policies_with_fallback: Vec::new(),
 
             fallback_calls: Vec::new(),

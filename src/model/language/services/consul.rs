@@ -111,7 +111,6 @@ impl ConsulShape {
             endpoint: probed_endpoint(shape.endpoint.as_ref(), service, names, cx),
         };
         let check = shape.ttl_check(cx).unwrap_or(ConsulCheck::Http(http));
-
         http.interval = shape
             .ttl
             .plain()

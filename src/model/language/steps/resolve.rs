@@ -207,7 +207,6 @@ impl Handler<'_> {
             Step::Publish(step) => ModelStep::Publish(names.queue(&step.publish, cx)?),
             Step::Cache(step) => {
                 let cache = step.cache.value;
-
                 ModelStep::Cache(Box::new(Cache {
                     content: cache.content(cx),
                     coalesce: cache.coalesce.value,

@@ -123,7 +123,6 @@ impl Handler<'_> {
             return Some(step(cx));
         };
         let variable = self.variable(&name, false, cx)?;
-
         let step = step(cx);
         if matches!(step, ModelStep::Compute(_)) && self.names.services()[self.service].has_batching
         {

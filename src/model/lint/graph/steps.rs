@@ -78,7 +78,6 @@ impl Graph<'_> {
                 Op::Hold { pool: *pool, ops }
             }
             Step::Fail(ratio, _) | Step::Crash(ratio) => Op::Fail(*ratio),
-
             Step::Transaction(transaction) => self.transaction(transaction),
             // The time of a log is not known here, and conflicts are rare.
             Step::Read { .. } | Step::Write { .. } | Step::Replicate(_) => Op::Fail(0.0),

@@ -13,9 +13,8 @@
 //! ```
 
 use super::{Conflict, Rule, path, set, strategies};
-use crate::lint::pools::holds;
-
 use crate::Step;
+use crate::lint::pools::holds;
 use crate::types::{Distribution, Model, ServiceId, Strategy, Threading};
 use std::collections::BTreeMap;
 

@@ -57,7 +57,10 @@ fn sound(name: &str, trace: &Trace) {
         // A transaction may call its participants at the same time, and compensates after its end.
         assert!(
             span.end_ns <= above.end_ns
-                || span.kind.may_outlive()
+                || matches!(
+                    span.kind,
+                    SpanKind::Serve | SpanKind::Consume | SpanKind::Participate | SpanKind::Branch
+                )
                 || above.kind == SpanKind::Transaction,
             "{name}: {span:?} in {above:?}"
         );

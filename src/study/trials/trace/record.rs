@@ -204,16 +204,6 @@ keywords! {
     }
 }
 
-impl SpanKind {
-    /// Whether a span of this kind can continue, or begin, after its parent has ended. So can the calls of a transaction.
-    pub const fn may_outlive(self) -> bool {
-        matches!(
-            self,
-            Self::Serve | Self::Consume | Self::Participate | Self::Branch
-        )
-    }
-}
-
 impl Span {
     /// For each span of a trace, the indices of the spans in it.
     pub fn children(spans: &[Self]) -> Vec<Vec<usize>> {

@@ -43,7 +43,12 @@ pub(crate) fn sound(trace: &Trace) {
         assert!(above.start_ns <= span.start_ns, "{span:?} in {above:?}");
         assert_eq!(span.outlives_parent, span.end_ns > above.end_ns);
         assert!(
-            !span.outlives_parent || span.kind.may_outlive() || above.kind == SpanKind::Transaction,
+            !span.outlives_parent
+                || matches!(
+                    span.kind,
+                    SpanKind::Serve | SpanKind::Consume | SpanKind::Participate | SpanKind::Branch
+                )
+                || above.kind == SpanKind::Transaction,
             "{span:?} in {above:?}"
         );
         let within: &[SpanKind] = match span.kind {

@@ -99,7 +99,6 @@ impl Program {
                 originals.extend(program.startups[revision.service].map(|own| (entry, own)));
             }
         }
-
         program.station_call = program.here();
         program.ops.extend([Op::ReturnToStation; 2]);
         program.number_steps(&originals);
@@ -124,7 +123,7 @@ impl Program {
         numbers: &[PolicyId],
     ) {
         for StepSite { calls, .. } in &mut self.sites[first..] {
-            *calls = model.with_fallbacks_under(policies, calls[0].0, calls[0].1);
+            *calls = model.with_fallbacks(policies, calls[0].0, calls[0].1);
             for policy in calls.iter_mut().flat_map(|(_, policy)| policy) {
                 *policy = numbers.get(*policy).copied().unwrap_or(*policy);
             }
@@ -341,7 +340,6 @@ impl Program {
                     Some(at) => self.known_transactions.remove(at) as u32,
                     None => {
                         self.transactions.push((caller, (**transaction).clone()));
-
                         self.transactions.len() as u32 - 1
                     }
                 };

@@ -165,7 +165,6 @@ pub(crate) struct Program {
     pub(crate) cache_owners: Vec<u32>,
     /// Those of all handlers, with the endpoint whose handler runs them.
     pub(crate) transactions: Vec<(Target, Transaction)>,
-
     /// The operation at which tasks wait for the calls of stations.
     pub(crate) station_call: Pc,
     /// By queue: the service that hosts its brokers.
