@@ -30,7 +30,7 @@ pub struct Counters {
     pub failure_times: Vec<Histogram>,
     /// By service.
     pub services: Vec<ServiceCounters>,
-    /// By service that [is reconciled](model::is_reconciled).
+    /// By service that [is reconciled](model::has_instance_turnover).
     pub census: BTreeMap<usize, Census>,
     /// By edge.
     pub bulkheads: Vec<SlotCounters>,

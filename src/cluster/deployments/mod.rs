@@ -34,7 +34,7 @@ use clock::{Duration, Instant};
 use engine::{Keyed, stream_key};
 use events::{Job, Timer};
 use lifecycle::Lifecycle;
-use model::{Model, Place, earlier_equal_versions, is_reconciled};
+use model::{Model, Place, earlier_equal_versions, has_instance_turnover};
 use pods::Pod;
 use protocol::deploy::{Delay, Rollback};
 use reconciler::Reconciler;
@@ -107,7 +107,7 @@ impl Deployments {
         let services = 0..model.services.len();
         let counted = services
             .clone()
-            .filter(|service| is_reconciled(model, *service));
+            .filter(|service| has_instance_turnover(model, *service));
         let census = &mut core.reporter.counters.census;
         census.extend(counted.map(|service| (service, Census::of(model, service))));
         let drained = drained(model);

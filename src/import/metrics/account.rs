@@ -189,7 +189,7 @@ pub(super) fn add_missing(traffic: &Traffic<'_>, cpu: &Cpu<'_>, system: &mut Sys
 /// healthy load do not show which is right.
 pub(crate) fn add_guessed_limits(assumptions: &[model::Assumption], system: &mut System) {
     const LIMITS: Words = Words("cores workers instances nodes cpu_share");
-    let paths = assumptions.iter().map(|assumption| assumption.path());
+    let paths = assumptions.iter().map(|assumption| assumption.first_path());
     let limits = paths.filter(|path| path.rsplit('.').next().is_some_and(|key| LIMITS.has(key)));
     let limits = Vec::from_iter(limits.map(|path| path.trim_start_matches("services.").to_owned()));
     if system.is_timed && !limits.is_empty() {

@@ -165,7 +165,7 @@ fn raw(
     columns: CsvColumns,
 ) -> Result<Option<Raw>, ParseError> {
     let numbers = columns
-        .numbers(cells)
+        .leading_numbers(cells)
         .map_err(|why| ParseError::of_file(format!("`{name}`: {why}")))?;
     let Some((_, unit)) = numbers.iter().flatten().next() else {
         return Ok(None);

@@ -252,7 +252,7 @@ pub(super) fn istio_across_zones(graph: &Graph<'_>, out: &mut Warnings<'_>) {
         let is_local = keys["balancer"] == "priority" || keys["balancer"].get("priority").is_some();
         if is_istio
             && !is_local
-            && service.max_instances() > 1
+            && service.max_desired_instances() > 1
             && graph.model.zones_of(id).len() > 1
         {
             let message = format!(

@@ -95,7 +95,7 @@ pub(super) fn check(
                 );
             }
             let threads = queue.poll_loop.concurrency.map_or(u32::MAX, |each| {
-                each.saturating_mul(service.max_instances())
+                each.saturating_mul(service.max_desired_instances())
             });
             let (at_once, remedy) = match queue.sharing {
                 Sharing::Exclusive { .. } if threads < queue.partitions => {
@@ -106,7 +106,8 @@ pub(super) fn check(
                     "raise `partitions`, with consumers for them",
                 ),
                 Sharing::Competing => {
-                    let all = f64::from(service.max_instances()) * f64::from(queue.prefetch);
+                    let all =
+                        f64::from(service.max_desired_instances()) * f64::from(queue.prefetch);
                     if queue.prefetch < service.max_computing()
                         || service.threading == Threading::Async
                     {

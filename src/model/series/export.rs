@@ -28,7 +28,10 @@ impl CsvColumns {
     ///
     /// # Errors
     /// The cells do not show which sign is the decimal one.
-    pub fn numbers<'a>(self, cells: &Cells<'a>) -> Result<Vec<Option<(f64, &'a str)>>, String> {
+    pub fn leading_numbers<'a>(
+        self,
+        cells: &Cells<'a>,
+    ) -> Result<Vec<Option<(f64, &'a str)>>, String> {
         let decimal = self.decimal(cells)?;
         let number = |&(_, cell): &(u64, &'a str)| {
             let (number, rest) = split(cell);

@@ -31,7 +31,7 @@ pub enum Alternatives {
 
 impl Assumption {
     /// The first of its paths, which names it.
-    pub fn path(&self) -> &str {
+    pub fn first_path(&self) -> &str {
         &self.paths[0]
     }
 

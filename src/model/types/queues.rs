@@ -124,7 +124,7 @@ impl Model {
             brokers.min(queue.partitions)
         };
         let mut polls =
-            f64::from(self.services[consumer].max_instances()) * f64::from(per_instance);
+            f64::from(self.services[consumer].max_desired_instances()) * f64::from(per_instance);
         if queue.sharing != Sharing::Competing {
             polls = polls.min(queue.partitions.into());
         }

@@ -83,7 +83,7 @@ pub fn keeps_identity_from(model: &Model, service: ServiceId) -> clock::Instant 
 }
 
 /// Whether instances of a service are deployed, scaled, stopped or rescheduled, so that results count the ready ones.
-pub fn is_reconciled(model: &Model, service: ServiceId) -> bool {
+pub fn has_instance_turnover(model: &Model, service: ServiceId) -> bool {
     let is_crash = |fault: &super::Fault| {
         matches!(
             fault.kind,

@@ -115,8 +115,8 @@ impl Service {
             .map_or(&[], |startup| &startup.steps)
     }
 
-    /// The largest number of instances: `instances`, or the maximum of the autoscaler.
-    pub fn max_instances(&self) -> u32 {
+    /// `instances`, or the maximum of the autoscaler. Rollouts and evictions may run more for a while.
+    pub fn max_desired_instances(&self) -> u32 {
         let most = self.autoscale.as_ref().map_or(0, |scale| scale.max);
         most.max(self.instances)
     }
@@ -126,7 +126,7 @@ impl Service {
         if self.standby.is_some() {
             1
         } else {
-            self.max_instances()
+            self.max_desired_instances()
         }
     }
 

@@ -105,7 +105,8 @@ impl Consumers {
         let groups = self.0.iter().map(|it| {
             let service = &model.services[it.service];
             let each = it.per_instance.min(service.max_computing().into());
-            it.in_all.min(each * u64::from(service.max_instances()))
+            it.in_all
+                .min(each * u64::from(service.max_desired_instances()))
         });
         groups.min().unwrap_or(0)
     }

@@ -56,14 +56,14 @@ impl Knob {
     /// changes: whole numbers stay whole unless it takes a fraction.
     pub fn assumed(of: &Assumption, accepts: &dyn Fn(&[Set]) -> bool) -> Option<Self> {
         let mut knob = match &of.range {
-            Alternatives::Between(low, high) => Self::new(of.path(), low, high).ok()?,
+            Alternatives::Between(low, high) => Self::new(of.first_path(), low, high).ok()?,
             Alternatives::Or(_) => {
                 let all = std::iter::once(&*of.assumed).chain(of.ends());
                 Self {
                     range: (of.assumed.clone(), (*of.ends().last()?).to_owned()),
                     is_whole: false,
                     choices: all.map(str::to_owned).collect(),
-                    ..Self::new(of.path(), "0", "1").ok()?
+                    ..Self::new(of.first_path(), "0", "1").ok()?
                 }
             }
         };

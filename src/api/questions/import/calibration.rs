@@ -316,7 +316,7 @@ fn search(
             .sources
             .assumptions()
             .iter()
-            .filter(|one| !one.path().starts_with("workloads.")),
+            .filter(|one| !one.first_path().starts_with("workloads.")),
     );
     let fitted = || {
         steps
@@ -337,9 +337,11 @@ fn search(
         let load = steps.highest(model).unwrap_or(1.0);
         let ranges = ranked(&Assumed::new(template, &[], loaded), load, progress);
         let rank = |one: &&Assumption| {
-            ranges
-                .as_ref()
-                .and_then(|it| it.values.iter().position(|value| value.path == one.path()))
+            ranges.as_ref().and_then(|it| {
+                it.values
+                    .iter()
+                    .position(|value| value.path == one.first_path())
+            })
         };
         assumed.sort_by_cached_key(rank);
         assumed.truncate(MAX_ASSUMED / 3);
@@ -458,7 +460,7 @@ fn written(text: &str, loaded: &Loaded, values: &[FittedValue]) -> Option<String
             high,
             possible,
             ..
-        }) = values.iter().find(|value| value.path == one.path())
+        }) = values.iter().find(|value| value.path == one.first_path())
         else {
             continue;
         };
@@ -485,7 +487,7 @@ fn written(text: &str, loaded: &Loaded, values: &[FittedValue]) -> Option<String
         } else {
             format!("{{assumed: {best}, {range}{see}}}")
         };
-        let place = loaded.sources.locate(one.path())?;
+        let place = loaded.sources.locate(one.first_path())?;
         let line = lines.get_mut(place.line.checked_sub(1)?)?;
         let column = line.char_indices().nth(place.column.checked_sub(1)?)?.0;
         let from = column + line[column..].find(&format!("{{assumed: {},", one.assumed))?;

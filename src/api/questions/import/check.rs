@@ -179,7 +179,7 @@ impl SelfCheck {
             .sources
             .assumptions()
             .iter()
-            .find(|value| value.path() == "run.work")?;
+            .find(|value| value.first_path() == "run.work")?;
         let Alternatives::Between(low, high) = &work.range else {
             return None;
         };
@@ -189,7 +189,7 @@ impl SelfCheck {
             self.calibration.is_some() && evidence.misfit == 1.0 && share > least_work(0.0);
         (is_tested && least > low.parse().ok()?).then(|| {
             Set::new(
-                work.path(),
+                work.first_path(),
                 format!(
                     "{{assumed: {}, between: [{least:.2}, {high}]}}",
                     work.assumed

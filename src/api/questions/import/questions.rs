@@ -84,7 +84,7 @@ pub(super) fn all(
 
 /// `None` for the drift of a processor's speed, which nobody can look up.
 fn of_assumption((assumption, range): &(&Assumption, [f64; 2])) -> Option<OpenQuestion> {
-    let path = assumption.path();
+    let path = assumption.first_path();
     let text = match *Vec::from_iter(path.split('.')) {
         ["run", "work"] => return None,
         ["services", service, "pools", pool, "held_per"] => {

@@ -32,7 +32,7 @@ impl Rival {
         let errors = Vec::from_iter(latencies.filter_map(|figure| figure.error()));
         let is_fast = !errors.is_empty() && errors.iter().all(|error| *error < 0.0);
         let if_it_agrees = |rival: Self| {
-            let model = template.assuming(&[Set::new(rival.0.path(), &rival.1)])?;
+            let model = template.assuming(&[Set::new(rival.0.first_path(), &rival.1)])?;
             let found = Agreement::of(model, traced, progress).ok()?;
             // A figure that can no longer be judged has not come to agree.
             let agrees = found.disagreeing() == 0 && found.figures.len() >= own.figures.len();
@@ -59,14 +59,19 @@ impl Rival {
         };
         let see = String::from_iter(one.see.iter().map(|see| format!(", see: {see:?}")));
         [Set::new(
-            one.path(),
+            one.first_path(),
             format!("{{assumed: {value}, {range}{see}}}"),
         )]
     }
 
     /// Such as `services.web.workers=1000 instead of 4`.
     pub(super) fn described(&self) -> String {
-        format!("{}={} instead of {}", self.0.path(), self.1, self.0.assumed)
+        format!(
+            "{}={} instead of {}",
+            self.0.first_path(),
+            self.1,
+            self.0.assumed
+        )
     }
 }
 
@@ -74,8 +79,9 @@ impl Rival {
 fn all(assumptions: &[Assumption], is_fast: bool) -> Vec<Rival> {
     let mut rivals = Vec::new();
     for key in if is_fast { &IF_FAST[..] } else { &IF_SLOW } {
-        let is_it =
-            |one: &&Assumption| one.paths.len() == 1 && one.path().rsplit('.').next() == Some(key);
+        let is_it = |one: &&Assumption| {
+            one.paths.len() == 1 && one.first_path().rsplit('.').next() == Some(key)
+        };
         for one in assumptions.iter().filter(is_it) {
             let values = match &one.range {
                 Alternatives::Or(others) => others.clone(),

@@ -132,8 +132,8 @@ impl Question for OutlineRequest {
             document: &document,
         };
         let guesses = loaded.sources.assumptions().iter().map(|it| Guess {
-            path: it.path().to_owned(),
-            line: controls.line(it.path()),
+            path: it.first_path().to_owned(),
+            line: controls.line(it.first_path()),
             value: it.assumed.clone(),
             range: it.range.to_string(),
             see: it.see.clone(),

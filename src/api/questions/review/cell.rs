@@ -77,7 +77,7 @@ pub(super) fn names_unit(heading: &str) -> bool {
 pub(super) fn loads(columns: CsvColumns, cells: &[&Cell]) -> Result<Vec<Option<f64>>, Error> {
     let read = |text: fn(&Cell) -> String| {
         let texts = Vec::from_iter(cells.iter().map(|cell| (cell.line as u64, text(cell))));
-        let found = columns.numbers(&Vec::from_iter(
+        let found = columns.leading_numbers(&Vec::from_iter(
             texts.iter().map(|(line, text)| (*line, &**text)),
         ))?;
         let each = found.into_iter().map(|number| {

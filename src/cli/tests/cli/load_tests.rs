@@ -140,7 +140,9 @@ fn a_test_does_not_narrow_a_range_that_the_user_has_set() {
     let (model, _) = stormglass(dir.path(), line, 0);
     let loaded = model::read(&model, "shop.yaml", &(), &[]).unwrap();
     let mut assumed = loaded.sources.assumptions().iter();
-    let work = assumed.find(|value| value.path() == "run.work").unwrap();
+    let work = assumed
+        .find(|value| value.first_path() == "run.work")
+        .unwrap();
     assert!(
         matches!(&work.range, model::Alternatives::Between(low, _) if low == "0.31"),
         "{model}"

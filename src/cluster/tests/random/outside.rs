@@ -3,7 +3,8 @@
 //! docs/how-it-works.md has the same list, and the test of partitions takes its exceptions from here.
 
 use model::{
-    Discovery, DiscoveryPreset, FailoverAgent, Model, ServiceId, Step, VariableScope, is_reconciled,
+    Discovery, DiscoveryPreset, FailoverAgent, Model, ServiceId, Step, VariableScope,
+    has_instance_turnover,
 };
 
 /// A part of the world that no network fault reaches.
@@ -71,7 +72,7 @@ fn is_controlled(model: &Model, service: ServiceId) -> bool {
         metrics.any(|it| matches!(it.metric, model::ScaleMetric::Backlog(_)))
     };
     matches!(model.services[service].discovery, Discovery::Kubernetes(_))
-        || is_reconciled(model, service)
+        || has_instance_turnover(model, service)
         || model.has_limited_nodes()
         || alerts.any(|it| it.mode != model::RollbackMode::None)
         || autoscalers.any(|it| it.min == 0 || has_backlog(it))
@@ -108,7 +109,7 @@ fn shares_data(model: &Model, service: ServiceId) -> bool {
     let is_shared = |step: &Step| match step {
         Step::Write { .. } => true,
         Step::Cache(cache) => cache.is_shared,
-        Step::Hold { pool, .. } => (&model.services[service].pools[*pool]).is_shared,
+        Step::Hold { pool, .. } => model.services[service].pools[*pool].is_shared,
         _ => false,
     };
     let takes_part = |step: &Step| matches!(step, Step::Transaction(transaction) if transaction.participants.iter().any(|it| it.work.service == service));

@@ -45,7 +45,7 @@ fn assumption(model: &str, path: &str) -> Option<model::Assumption> {
         .sources
         .assumptions()
         .iter()
-        .find(|one| one.path() == path)
+        .find(|one| one.first_path() == path)
         .cloned()
 }
 

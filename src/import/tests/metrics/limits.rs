@@ -29,7 +29,7 @@ fn event_loop(variables: &str, cpu_ms: f64) -> (String, MetricsAccount) {
 fn assumption(text: &str, key: &str) -> Option<(String, Alternatives)> {
     let loaded = model::read(text, "imported.yaml", &(), &[]).unwrap();
     let mut all = loaded.sources.assumptions().iter();
-    let found = all.find(|one| one.path() == format!("services.web.{key}"))?;
+    let found = all.find(|one| one.first_path() == format!("services.web.{key}"))?;
     Some((found.assumed.clone(), found.range.clone()))
 }
 

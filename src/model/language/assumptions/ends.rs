@@ -49,7 +49,7 @@ fn check(tree: &Node, values: &[(&Placed, &Node)], cx: &mut Reader<'_>) {
         [(placed, value)] => {
             for mut problem in own.problems {
                 if !value.extent.holds(problem.span) {
-                    let (path, shown) = (truncated(placed.assumption.path()), value.shown());
+                    let (path, shown) = (truncated(placed.assumption.first_path()), value.shown());
                     problem.message = format!("if `{path}` is {shown}: {}", problem.message);
                     problem.note(value.span, "it may have this value");
                 }

@@ -5,7 +5,7 @@ use crate::measure::metrics::Better::{Less, More};
 use crate::measure::metrics::Unit::Count;
 use clock::Instant;
 use cluster::{CensusExtremes, Counters};
-use model::{Disruption, disruptions_of, is_reconciled};
+use model::{Disruption, disruptions_of, has_instance_turnover};
 use std::collections::BTreeMap;
 
 /// The instances of a service in one replication.
@@ -62,7 +62,7 @@ pub(super) fn of_services() -> Vec<Row> {
     .help("The most instances at a time, including pending and starting ones, and those that take a second or more to stop");
     t.from(0).only(
         "if it is deployed, scaled, stopped or rescheduled",
-        |parts, service| is_reconciled(parts.model, service),
+        |parts, service| has_instance_turnover(parts.model, service),
     );
     t.time("drain_s", |own| own.drain_ms)
         .help("How long drains waited for its instances to leave; absent if one still waits at the end")

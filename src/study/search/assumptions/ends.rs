@@ -47,7 +47,7 @@ pub(crate) fn try_ends(
 
 impl End<'_> {
     pub(crate) fn path(&self) -> String {
-        self.assumption.path().to_owned()
+        self.assumption.first_path().to_owned()
     }
 
     pub(crate) fn sets(&self) -> Vec<Set> {

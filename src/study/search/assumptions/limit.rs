@@ -137,7 +137,7 @@ impl<'a> Limits<'a> {
         let (runner, (corner, lowest)) = (&self.runner, &self.corners[0]);
         let rank = |assumption: &Assumption| {
             let service = assumption
-                .path()
+                .first_path()
                 .strip_prefix("services.")?
                 .split('.')
                 .next()?;
@@ -190,7 +190,11 @@ fn width([low, high]: [f64; 2]) -> f64 {
 }
 
 fn key(assumption: &Assumption) -> &str {
-    assumption.path().rsplit('.').next().unwrap_or_default()
+    assumption
+        .first_path()
+        .rsplit('.')
+        .next()
+        .unwrap_or_default()
 }
 
 /// Runs a model with other values, always with the same random numbers.
@@ -204,7 +208,7 @@ impl Runner<'_> {
     /// The assumptions about the system, as opposed to its load.
     fn varied(&self) -> impl Iterator<Item = (usize, &Assumption)> {
         let all = self.assumed.assumptions.iter().enumerate();
-        all.filter(|(_, assumption)| !assumption.path().starts_with("workloads."))
+        all.filter(|(_, assumption)| !assumption.first_path().starts_with("workloads."))
     }
 
     fn run(&self, point: &Point) -> Option<FirstLimit> {

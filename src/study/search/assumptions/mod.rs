@@ -134,7 +134,8 @@ impl Question<'_> {
 
     /// As `PATH=VALUE`.
     fn written(&self, point: &[(usize, String)]) -> Vec<String> {
-        let set = |(at, value): &(usize, String)| Set::new(self.assumptions[*at].path(), value);
+        let set =
+            |(at, value): &(usize, String)| Set::new(self.assumptions[*at].first_path(), value);
         point.iter().map(|one| set(one).to_string()).collect()
     }
 }
@@ -146,7 +147,7 @@ impl AssumedValue {
             Alternatives::Or(others) => (None, others),
         };
         Self {
-            path: assumption.path().to_owned(),
+            path: assumption.first_path().to_owned(),
             assumed: assumption.assumed.clone(),
             between,
             or,

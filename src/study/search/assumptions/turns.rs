@@ -72,7 +72,7 @@ fn threshold(
     let sides = is_known.then(|| sides(holds_at, &turns_at));
     let (below, above) = sides.unwrap_or_default();
     Threshold {
-        path: assumption.path().to_owned(),
+        path: assumption.first_path().to_owned(),
         turns_at,
         below,
         above,

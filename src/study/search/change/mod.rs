@@ -336,7 +336,7 @@ impl<'a> Study<'a> {
         let mut depends = Vec::new();
         let untried = try_ends(&self.benches[1], &Vec::from_iter(new), budget, |end| {
             let mut case = case.clone();
-            let before = old.iter().filter(|it| it.path() == end.path());
+            let before = old.iter().filter(|it| it.first_path() == end.path());
             case.sets[0].extend(before.flat_map(|it| it.sets(end.value)));
             case.sets[1].extend(end.sets());
             let other = self

@@ -426,7 +426,7 @@ impl<'a> Trial<'a> {
         }
         let all = self.loaded.sources.assumptions().iter();
         let open = Vec::from_iter(
-            all.filter(|assumption| sets.iter().all(|set| set.path != assumption.path())),
+            all.filter(|assumption| sets.iter().all(|set| set.path != assumption.first_path())),
         );
         try_ends(
             &self.bench,

@@ -313,7 +313,7 @@ impl<'a> Adviser<'a> {
         let all = self.setup.own.sources.assumptions();
         let found = values.filter_map(|value| {
             Some(Doubt {
-                assumption: all.iter().find(|it| it.path() == value.path)?,
+                assumption: all.iter().find(|it| it.first_path() == value.path)?,
                 moves_capacity: value.effect.is_some(),
             })
         });

@@ -283,7 +283,8 @@ impl Sizing<'_> {
             }
             record.outcome = SizeOutcome::NoNumberIsEnough;
         }
-        let is_sized = |one: &&Assumption| self.knobs.iter().any(|knob| knob.path == one.path());
+        let is_sized =
+            |one: &&Assumption| self.knobs.iter().any(|knob| knob.path == one.first_path());
         let assumptions = self.loaded.sources.assumptions().iter();
         let assumptions = Vec::from_iter(assumptions.filter(|one| !is_sized(one)));
         let (asked, found) = ((&*assumptions, as_assumed), &mut record.depends);

@@ -185,7 +185,7 @@ fn solve(
     }
     record.better_scenario = better_scenario(problem, problem.stated(&confirmed.answer))?;
     let assumptions = problem.loaded.sources.assumptions().iter();
-    let assumptions = Vec::from_iter(assumptions.filter(|it| !problem.is_chosen(it.path())));
+    let assumptions = Vec::from_iter(assumptions.filter(|it| !problem.is_chosen(it.first_path())));
     let untried = assumed::depends(&confirmed, &assumptions, &mut record.depends)?;
     record.warnings.extend(untried);
     Ok(())
