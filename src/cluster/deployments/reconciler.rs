@@ -61,7 +61,7 @@ impl Reconciler {
         Self {
             replicas: service.initial_instances(),
             most_replicas: service.instances,
-            max_instances: service.max_desired_instances(),
+            max_instances: service.max_replicas(),
             slots_per_replica: starts
                 .map(|at| (at, max_instance_sets(model, number, at)))
                 .collect(),

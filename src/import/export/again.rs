@@ -73,7 +73,7 @@ impl Again {
     pub(super) fn instances(&self, name: &str) -> Option<(u32, u32)> {
         let mut services = self.loaded.model.services.iter();
         let service = services.find(|service| service.name == name)?;
-        Some((service.instances, service.max_desired_instances()))
+        Some((service.instances, service.max_replicas()))
     }
 
     pub(super) fn text(&self) -> &str {

@@ -15,7 +15,7 @@ pub(super) fn never_ejects(graph: &Graph<'_>, out: &mut Warnings<'_>) {
         let Some(ejection) = &service.balancing.outlier_ejection else {
             continue;
         };
-        let instances = service.max_desired_instances();
+        let instances = service.max_replicas();
         let never = ejection.rules == EjectionRules::Envoy
             && !ejection.always_eject_one
             && 1.0 / f64::from(instances) > ejection.max_ejection;

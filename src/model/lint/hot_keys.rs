@@ -55,10 +55,7 @@ impl HotKey {
         let it = &graph.model.services[service];
         // Messages do not pass the balancer.
         let mut consumers = graph.model.queues.iter().flat_map(|queue| &queue.consumers);
-        if !hashes(it)
-            || it.max_desired_instances() == 1
-            || consumers.any(|one| one.service == service)
-        {
+        if !hashes(it) || it.max_replicas() == 1 || consumers.any(|one| one.service == service) {
             return None;
         }
         let mut sum = Utilization::default();
@@ -69,7 +66,7 @@ impl HotKey {
         }
         let accepted =
             (admitted(graph, service) / self.to_service(graph, service).max(1e-9)).min(1.0);
-        Some(sum.most() * accepted * f64::from(it.max_desired_instances()))
+        Some(sum.most() * accepted * f64::from(it.max_replicas()))
     }
 
     fn to_service(&self, graph: &Graph<'_>, service: usize) -> f64 {

@@ -71,7 +71,7 @@ pub(super) fn places(graph: &Graph<'_>, out: &mut Warnings<'_>) {
                 if has_one_clock && !is_of_messages && !model.is_external(service) =>
             {
                 let service = &model.services[service];
-                if service.max_desired_instances() > 1 {
+                if service.max_replicas() > 1 {
                     let message = format!(
                         "this hits all instances of `{}` at the same moment: is that meant?",
                         service.name

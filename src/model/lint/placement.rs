@@ -88,7 +88,7 @@ fn accidental_zone(
         return;
     };
     let keeps_data = model.stores.iter().any(|store| store.owner == number);
-    let alone = service.max_desired_instances() == 1 && (keeps_data || loses_zones);
+    let alone = service.max_replicas() == 1 && (keeps_data || loses_zones);
     let group = service.replication.is_some() && 2 * most > service.instances;
     if model.zones.len() == 1 || !(alone || group) {
         return;

@@ -250,10 +250,7 @@ pub(super) fn istio_across_zones(graph: &Graph<'_>, out: &mut Warnings<'_>) {
             .iter()
             .any(|keys| keys["outlier_ejection"]["preset"] == "istio");
         let is_local = keys["balancer"] == "priority" || keys["balancer"].get("priority").is_some();
-        if is_istio
-            && !is_local
-            && service.max_desired_instances() > 1
-            && graph.model.zones_of(id).len() > 1
+        if is_istio && !is_local && service.max_replicas() > 1 && graph.model.zones_of(id).len() > 1
         {
             let message = format!(
                 "the model spreads calls of `{}` over all zones; with `outlierDetection`, Istio keeps them in the \

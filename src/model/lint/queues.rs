@@ -94,9 +94,10 @@ pub(super) fn check(
                     None,
                 );
             }
-            let threads = queue.poll_loop.concurrency.map_or(u32::MAX, |each| {
-                each.saturating_mul(service.max_desired_instances())
-            });
+            let threads = queue
+                .poll_loop
+                .concurrency
+                .map_or(u32::MAX, |each| each.saturating_mul(service.max_replicas()));
             let (at_once, remedy) = match queue.sharing {
                 Sharing::Exclusive { .. } if threads < queue.partitions => {
                     (f64::from(threads), "add instances, or raise `concurrency`")
@@ -106,8 +107,7 @@ pub(super) fn check(
                     "raise `partitions`, with consumers for them",
                 ),
                 Sharing::Competing => {
-                    let all =
-                        f64::from(service.max_desired_instances()) * f64::from(queue.prefetch);
+                    let all = f64::from(service.max_replicas()) * f64::from(queue.prefetch);
                     if queue.prefetch < service.max_computing()
                         || service.threading == Threading::Async
                     {

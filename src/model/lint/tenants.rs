@@ -12,10 +12,7 @@ pub(super) fn check(graph: &Graph<'_>, out: &mut Warnings<'_>) {
         let path = |key: &str| format!("services.{}.{key}", service.name);
         keeps_apart.extend(service.server.is_fair.then(|| path("queue.discipline")));
         if let Some(size) = service.balancing.shard_size {
-            let (path, all) = (
-                path("balancer.shuffle_shard"),
-                service.max_desired_instances(),
-            );
+            let (path, all) = (path("balancer.shuffle_shard"), service.max_replicas());
             if size >= all {
                 let message = format!(
                     "a shard has {size} instances, and the service {all}: all tenants share them"

@@ -100,9 +100,7 @@ impl Model {
             && !keeps_identity(self, service);
         let sets = super::reconciler::max_instance_sets(self, service, clock::Instant::NEVER)
             + u32::from(is_evicted);
-        self.services[service]
-            .max_desired_instances()
-            .saturating_mul(sets)
+        self.services[service].max_replicas().saturating_mul(sets)
     }
 
     /// A service as it is written, and then as each deployment and config change leaves it.

@@ -85,7 +85,7 @@ impl Model {
                 };
                 Some((zone, node))
             };
-            (0..service.max_desired_instances()).map(place).collect()
+            (0..service.max_replicas()).map(place).collect()
         });
         places.collect()
     }
@@ -117,7 +117,7 @@ impl Model {
             let instances = service.instances;
             if inside(&service) {
                 next += instances;
-                next_added += service.max_desired_instances() - instances;
+                next_added += service.max_replicas() - instances;
             }
             move |local: u32| match local.checked_sub(instances) {
                 None => first + local,

@@ -123,8 +123,7 @@ impl Model {
         } else {
             brokers.min(queue.partitions)
         };
-        let mut polls =
-            f64::from(self.services[consumer].max_desired_instances()) * f64::from(per_instance);
+        let mut polls = f64::from(self.services[consumer].max_replicas()) * f64::from(per_instance);
         if queue.sharing != Sharing::Competing {
             polls = polls.min(queue.partitions.into());
         }

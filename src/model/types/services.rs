@@ -116,7 +116,7 @@ impl Service {
     }
 
     /// `instances`, or the maximum of the autoscaler. Rollouts and evictions may run more for a while.
-    pub fn max_desired_instances(&self) -> u32 {
+    pub fn max_replicas(&self) -> u32 {
         let most = self.autoscale.as_ref().map_or(0, |scale| scale.max);
         most.max(self.instances)
     }
@@ -126,7 +126,7 @@ impl Service {
         if self.standby.is_some() {
             1
         } else {
-            self.max_desired_instances()
+            self.max_replicas()
         }
     }
 

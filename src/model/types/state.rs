@@ -26,7 +26,7 @@ pub fn is_stateful(model: &Model, id: ServiceId) -> Option<bool> {
         service.is_stateful
     } else if service.has_leader() || model.has_step(id, is_exclusive) {
         Some(true)
-    } else if service.max_desired_instances() > 1 {
+    } else if service.max_replicas() > 1 {
         Some(false)
     } else {
         let has_data = service.server.contention.is_some()

@@ -105,8 +105,7 @@ impl Consumers {
         let groups = self.0.iter().map(|it| {
             let service = &model.services[it.service];
             let each = it.per_instance.min(service.max_computing().into());
-            it.in_all
-                .min(each * u64::from(service.max_desired_instances()))
+            it.in_all.min(each * u64::from(service.max_replicas()))
         });
         groups.min().unwrap_or(0)
     }

@@ -52,8 +52,7 @@ pub(crate) fn assumed_stateless(baseline: &Model, answer: Option<Model>) -> Vec<
         at.is_some_and(|at| is_stateful(baseline, at).is_none())
     };
     let services = answer.into_iter().flat_map(|model| model.services);
-    let cloned =
-        services.filter(|service| service.max_desired_instances() > 1 && !service.has_leader());
+    let cloned = services.filter(|service| service.max_replicas() > 1 && !service.has_leader());
     Vec::from_iter(
         cloned
             .map(|service| service.name)

@@ -116,12 +116,7 @@ pub(crate) fn scaling(model: &Model) -> impl Iterator<Item = &String> {
 
 /// The model with each autoscaler at its maximum, or as close to that as the nodes have room for.
 pub(crate) fn scaled_out(mut model: Model) -> Model {
-    let most = Vec::from_iter(
-        model
-            .services
-            .iter()
-            .map(|service| service.max_desired_instances()),
-    );
+    let most = Vec::from_iter(model.services.iter().map(|service| service.max_replicas()));
     let fitting = with_room(&model, most.clone());
     let revised = model
         .revisions

@@ -95,7 +95,7 @@ impl BalancingConfig {
                 }),
                 // Without a preset, the only instance is never ejected.
                 ejection: (service.balancing.outlier_ejection)
-                    .filter(|_| service.max_desired_instances() > 1 || balancing.preset.is_some()),
+                    .filter(|_| service.max_replicas() > 1 || balancing.preset.is_some()),
             }
         });
         services.collect()

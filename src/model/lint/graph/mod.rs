@@ -250,7 +250,7 @@ impl<'m> Graph<'m> {
 
     /// The most instances that a call can go to.
     pub(super) fn instances_called(&self, site: &CallSite) -> u32 {
-        self.model.services[self.service_of(site)].max_desired_instances()
+        self.model.services[self.service_of(site)].max_replicas()
     }
 
     /// The layers around a call, outermost first.

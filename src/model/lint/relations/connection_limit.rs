@@ -152,9 +152,7 @@ impl Demand {
                 .saturating_mul(holds(own, pool))
                 .min(own.pools[pool].size)
         });
-        let most = all()
-            .map(|own| own.max_desired_instances())
-            .fold(1, u32::max);
+        let most = all().map(|own| own.max_replicas()).fold(1, u32::max);
         let (instances, surge) = if options.is_shared {
             (1, 0)
         } else {

@@ -174,7 +174,7 @@ fn service(model: &Model, s: usize) -> ServiceSettings {
     ];
     let used = features.into_iter().filter(|(_, is_used)| *is_used);
     ServiceSettings {
-        instances: it.max_desired_instances(),
+        instances: it.max_replicas(),
         features: used.map(|(feature, _)| feature).collect(),
     }
 }

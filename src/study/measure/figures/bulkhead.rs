@@ -98,7 +98,7 @@ impl Slots {
         let caller = services.position(|service| !edge.workload && service.name == edge.caller);
         Some(Self {
             each: edge.bulkhead_places.into(),
-            callers: caller.map_or(1, |caller| model.services[caller].max_desired_instances()),
+            callers: caller.map_or(1, |caller| model.services[caller].max_replicas()),
             callers_in_rollout: caller.map_or(1, |caller| model.slots(caller)),
             owner: caller,
             is_scaled: caller.is_some_and(|at| model.services[at].autoscale.is_some()),
@@ -112,11 +112,7 @@ impl Slots {
             let is_shared = pool.is_shared;
             Self {
                 each: pool.size.into(),
-                callers: if is_shared {
-                    1
-                } else {
-                    service.max_desired_instances()
-                },
+                callers: if is_shared { 1 } else { service.max_replicas() },
                 callers_in_rollout: if is_shared { 1 } else { model.slots(number) },
                 owner: (!is_shared).then_some(number),
                 is_scaled: service.autoscale.is_some(),

@@ -257,7 +257,7 @@ fn of_queue(
     // Messages that wait for a poll keep neither a slot nor their partition busy.
     if let Some(load) = mean(Figure::PollLoad) {
         let consumers = queue.consumers.iter().map(|it| &model.services[it.service]);
-        let consumer = consumers.min_by_key(|it| it.max_desired_instances())?;
+        let consumer = consumers.min_by_key(|it| it.max_replicas())?;
         let mut polls = found(consumer, Resource::Prefetch, load.min(1.0));
         if load < QUEUEING {
             polls.waiting = 0.0;
@@ -287,7 +287,7 @@ fn of_queue(
                 ..limit
             });
         }
-        let slots = u64::from(queue.prefetch) * u64::from(consumer.max_desired_instances());
+        let slots = u64::from(queue.prefetch) * u64::from(consumer.max_replicas());
         let is_low = queue.prefetch < consumer.workers;
         let depth = per(waiting, if is_low { at_once } else { slots } as f64)?;
         // Twice the depth of one server that is as busy as the workers: messages keep their slots without a worker.

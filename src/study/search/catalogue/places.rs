@@ -91,7 +91,7 @@ pub(super) fn instances(model: &Model, place: Place) -> Vec<Hit> {
         return Vec::from_iter((number != Place::LEADER).then_some(Hit::Instance(service, number)));
     }
     if let Place::Service(service) = place {
-        let numbers = 0..model.services[service].max_desired_instances();
+        let numbers = 0..model.services[service].max_replicas();
         return numbers
             .map(|number| Hit::Instance(service, number))
             .collect();

@@ -30,7 +30,7 @@ impl Hardware {
                 continue;
             }
             let (always, added) = more_instances(before, after);
-            let count = f64::from(after.max_desired_instances());
+            let count = f64::from(after.max_replicas());
             hardware.price.instances += added;
             let is_larger =
                 after.cores() > before.cores() || after.server.memory != before.server.memory;
@@ -53,7 +53,7 @@ impl Hardware {
             hardware.charge(f64::from(added) + count * growth, each);
         }
         for service in new.services.iter().skip(old.services.len()) {
-            let added = service.max_desired_instances();
+            let added = service.max_replicas();
             hardware.price.at_most |= service.autoscale.is_some();
             hardware.price.instances += added;
             hardware.size += f64::from(added);
@@ -107,7 +107,7 @@ fn stated_cores(service: &Service) -> f64 {
 pub(super) fn more_instances(before: &Service, after: &Service) -> (u32, u32) {
     let more = |of: fn(&Service) -> u32| of(after).saturating_sub(of(before));
     let always = more(Service::initial_instances);
-    (always, always.max(more(Service::max_desired_instances)))
+    (always, always.max(more(Service::max_replicas)))
 }
 
 /// A service before and after a change, in the version and configuration in which its instances grow most.

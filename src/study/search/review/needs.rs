@@ -272,7 +272,7 @@ pub(super) fn stated_cores(model: &Model, id: usize) -> Option<f64> {
 fn of_service(model: &Model, id: usize) -> Footprint {
     let service = &model.services[id];
     Footprint {
-        count: service.max_desired_instances(),
+        count: service.max_replicas(),
         cores: stated_cores(model, id),
         workers: Some(service.workers),
         has_standby: service.standby.is_some(),

@@ -110,7 +110,7 @@ impl<'a> Planner<'a> {
             let is_blind = service.discovery == Discovery::Static
                 && service.balancing.outlier_ejection.is_none()
                 && !is_consumer(&setup.model, &service.name);
-            service.max_desired_instances() == 1 || service.has_leader() || is_blind
+            service.max_replicas() == 1 || service.has_leader() || is_blind
         }));
         let helps = record
             .headroom

@@ -258,7 +258,7 @@ impl<'a> Planner<'a> {
                         NotSizedReason::MayHoldData
                     }
                     _ if (self.is_unprotected || self.spared.contains(&id))
-                        && service.max_desired_instances() > 1 =>
+                        && service.max_replicas() > 1 =>
                     {
                         NotSizedReason::Unprotected
                     }

@@ -101,8 +101,8 @@ pub(super) fn describe(today: &Loaded, best: &Loaded, demand: &Demand) -> Vec<Co
     };
     let container = |(at, service): (usize, &model::Service)| Container {
         service: service.name.clone(),
-        instances: service.max_desired_instances(),
-        used: demand.cores[at] / f64::from(service.max_desired_instances()),
+        instances: service.max_replicas(),
+        used: demand.cores[at] / f64::from(service.max_replicas()),
         request: both(&|it| it.model.services[at].requests.cpu),
         limit: both(&|it| stated(it, at, "cores")),
     };

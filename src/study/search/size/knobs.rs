@@ -161,8 +161,7 @@ impl SizedKnob {
             high: (TIMES_TODAY * count) as u32,
             today: Some(today.to_string()),
             // A larger machine costs in proportion.
-            weight: price(loaded, service).unwrap_or(1.0)
-                * f64::from(service.max_desired_instances())
+            weight: price(loaded, service).unwrap_or(1.0) * f64::from(service.max_replicas())
                 / count,
             step: (Dimension::Number, step),
             ..Self::counting(path, Kind::Other, 0)

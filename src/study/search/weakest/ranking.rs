@@ -331,8 +331,7 @@ impl<'a> Ranking<'a> {
         let (examiner, services) = (&self.search.examiner, &self.loaded.model.services);
         let has_threshold = |at: &usize| {
             let entry = &examiner.entries[*at];
-            let is_whole =
-                |at: usize| services[at].max_desired_instances() as usize == entry.hits.len();
+            let is_whole = |at: usize| services[at].max_replicas() as usize == entry.hits.len();
             matches!(entry.size, Some(Size::Factor(_)))
                 && (entry.kind == Kind::Surge || entry.service.is_some_and(is_whole))
         };

@@ -15,7 +15,7 @@ const MAX_EJECTION: Amount = Amount::Share(0.5);
 /// Whether callers choose among several instances.
 fn is_balanced(site: &Site<'_>, id: ServiceId) -> bool {
     let service = &site.model.services[id];
-    service.max_desired_instances() > 1 && !service.has_leader()
+    service.max_replicas() > 1 && !service.has_leader()
 }
 
 /// The kind of a balancer; `None` for the default.
@@ -63,7 +63,7 @@ pub(super) fn ejection(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
     };
     let never_ejects = today.rules == EjectionRules::Envoy
         && !today.always_eject_one
-        && today.max_ejection * f64::from(service.max_desired_instances()) < 1.0;
+        && today.max_ejection * f64::from(service.max_replicas()) < 1.0;
     let set = site.set(
         &format!("{}.max_ejection", ejection_key(site)),
         MAX_EJECTION,

@@ -135,7 +135,7 @@ pub(super) fn second(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
     let service = &site.model.services[id];
     let two = site.set("instances", 2);
     let lever = match service.discovery {
-        _ if service.max_desired_instances() > 1 || service.autoscale.is_some() => return None,
+        _ if service.max_replicas() > 1 || service.autoscale.is_some() => return None,
         Discovery::Static => site.switch(
             "run a second instance of",
             "with health checks",
@@ -164,7 +164,7 @@ pub(super) fn standby(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
                 .chain(by_name.clone()),
         )
     };
-    let is_alone = service.max_desired_instances() == 1 && !service.has_leader();
+    let is_alone = service.max_replicas() == 1 && !service.has_leader();
     (is_alone && is_stateful(site.model, id) == Some(true)).then(|| Lever {
         // The slower one does nothing for a short outage.
         probe: 1,
@@ -228,7 +228,7 @@ pub(super) fn spread_zones(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
     } else {
         "zones"
     };
-    (is_confined && service.max_desired_instances() > 1)
+    (is_confined && service.max_replicas() > 1)
         .then(|| site.switch("spread", "over all zones", [site.set(key, "null")]))
 }
 
@@ -273,7 +273,7 @@ pub(super) fn disruption_budget(site: &Site<'_>, id: ServiceId) -> Option<Lever>
         [site.set("disruption_budget", "{max_unavailable: 1}")],
     );
     (is_drained
-        && site.model.services[id].max_desired_instances() > 1
+        && site.model.services[id].max_replicas() > 1
         && site.value["disruption_budget"].is_null())
     .then_some(lever)
 }
