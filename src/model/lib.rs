@@ -29,7 +29,7 @@ pub use language::experiment::{
 };
 pub use language::file::{load, read, read_with};
 pub use language::load_level::{LoadLevel, unscaled_load_warnings};
-pub use language::policies::effective::{effective_layers, effective_layers_in};
+pub use language::policies::effective::effective_layers;
 pub use language::policies::element::CANCELS;
 pub use language::schema::{schema, schema_definitions};
 pub use language::services::balancer::BALANCER_SETTINGS;

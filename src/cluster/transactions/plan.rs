@@ -44,8 +44,7 @@ pub(crate) struct Plan {
     pub(crate) coordinator: Option<u32>,
     pub(crate) timeout: Duration,
     pub(crate) retry: Duration,
-    /// For TCC: how long a reservation is valid.
-    pub(crate) reserved_for: Option<Duration>,
+
     pub(crate) force: Sampler,
     pub(crate) on_conflict: OnConflict,
     pub(crate) lock_timeout: Option<Duration>,
@@ -122,10 +121,6 @@ impl Plan {
             coordinator: coordinator.map(|service| service as u32),
             timeout: transaction.prepare_timeout,
             retry: transaction.retry_interval,
-            reserved_for: match transaction.protocol {
-                TransactionProtocol::Tcc { reserved_for, .. } => Some(reserved_for),
-                _ => None,
-            },
             force: sampler::lower(&transaction.force),
             on_conflict: transaction.on_conflict,
             lock_timeout: transaction.lock_timeout,

@@ -44,7 +44,10 @@ pub(super) fn participant(
     out: &mut Actions,
 ) -> Box<dyn Machines> {
     let config = ParticipantConfig {
-        reserved_for: plan.reserved_for.unwrap_or(Duration::MAX),
+        reserved_for: match plan.protocol {
+            model::TransactionProtocol::Tcc { reserved_for, .. } => reserved_for,
+            _ => Duration::MAX,
+        },
         retry_interval: plan.retry,
     };
     let participant = Participant::recover(config, now, records(log), &mut out.tcc.list);

@@ -4,7 +4,7 @@ use super::answer::Answers;
 use super::graph::Graph;
 use super::warnings::Warnings;
 use crate::types::{CrashMode, FaultKind, Model, Place, PolicyId, ServiceId, Target};
-use crate::{call_sites, effective_layers_in, timeline};
+use crate::{call_sites, effective_layers, timeline};
 use policy::Outcome;
 use policy::config::{LayerConfig, PolicyConfig};
 use serde_json::Value as Json;
@@ -31,7 +31,7 @@ pub(super) fn check(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     for (policy, calls) in calls_by_policy(model) {
         let policy = &model.policies[policy];
         let path = format!("policies.{}", policy.name);
-        let written = effective_layers_in(model, out.sources, &policy.name).unwrap_or_default();
+        let written = effective_layers(model, &policy.name).unwrap_or_default();
         let has_other_callee = |(caller, target): &&Call| {
             caller.is_some()
                 && calls

@@ -162,20 +162,16 @@ fn filling(model: &Model) -> Option<f64> {
             && it.standby.is_none()
             && it.lifecycle.warm_up.is_none()
             && it.admission.layers.is_empty()
+            && it.lifecycle.recycle.is_none()
+            && it.server.connection_rules.is_none()
+            && it.admission.refuse.is_none()
+            && it.admission.custom.is_none()
+            && it.periodic.is_empty()
     };
     let mut layers = model.policies.iter().flat_map(|it| &it.config.layers);
     let mut sources = model.workloads.iter().map(|it| &it.source);
-    let is_slow = |at: usize| {
-        let service = &model.services[at];
-        service.lifecycle.recycle.is_some()
-            || service.balancing.connections.is_some()
-            || service.admission.refuse.is_some()
-            || service.admission.custom.is_some()
-            || !service.periodic.is_empty()
-            || model.has_step(at, may_change_later_requests)
-    };
     let is_quick = model.services.iter().all(is_quick)
-        && !(0..model.services.len()).any(is_slow)
+        && !(0..model.services.len()).any(|at| model.has_step(at, may_change_later_requests))
         && model.queues.is_empty()
         && model.orders.is_none()
         && !has_cache(model)

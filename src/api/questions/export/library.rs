@@ -29,7 +29,7 @@ pub(super) fn add_to(advice: &mut Advice, input: &Input, sets: &[Set]) {
 fn blocks(before: &Loaded, after: &Loaded, policy: usize) -> Vec<LibraryBlock> {
     let (model, name) = (&after.model, &after.model.policies[policy].name);
     let [old, new] =
-        [before, after].map(|loaded| effective_layers(loaded, name).unwrap_or_default());
+        [before, after].map(|loaded| effective_layers(&loaded.model, name).unwrap_or_default());
     if old == new {
         return Vec::new();
     }

@@ -16,7 +16,7 @@ fn with_policy(layers: &str, sets: &str) -> Loaded {
 
 fn change(layers: &str, sets: &str) -> LibraryChange {
     let [before, after] =
-        ["", sets].map(|sets| effective_layers(&with_policy(layers, sets), "p").unwrap());
+        ["", sets].map(|sets| effective_layers(&with_policy(layers, sets).model, "p").unwrap());
     let mut changes = library_changes(&before, &after, &["api"]);
     assert_eq!(changes.len(), 1, "{sets}");
     changes.remove(0)

@@ -5,9 +5,8 @@ use crate::Role;
 use crate::language::defs::Defs;
 use crate::language::reader::Value;
 use crate::syntax::set::{expanded, value_at};
-use crate::syntax::sources::Sources;
 use crate::syntax::yaml;
-use crate::types::{Loaded, Model};
+use crate::types::Model;
 use clock::Duration;
 use policy::config::{
     Backoff, BreakerConfig, Depositors, HedgeDelay, LayerConfig, RetryBudget, RetryConfig, Window,
@@ -27,15 +26,13 @@ static SCHEMA: LazyLock<(Json, Map<String, Json>)> = LazyLock::new(|| {
 /// A set of a layer's key to its value here changes nothing. A map that comes from a layer's `preset`, such as a
 /// `window` or a `budget`, must be set as a whole. A key is absent if no value can say what it does, as for an
 /// unlimited `max_wait`. A layer with an `implementation` is as it is written.
-pub fn effective_layers(loaded: &Loaded, policy: &str) -> Option<Json> {
-    effective_layers_in(&loaded.model, &loaded.sources, policy)
-}
-
-/// As [`effective_layers`], for a model and its sources.
-pub fn effective_layers_in(model: &Model, sources: &Sources, policy: &str) -> Option<Json> {
+pub fn effective_layers(model: &Model, policy: &str) -> Option<Json> {
     let mut policies = model.policies.iter();
     let resolved = &policies.find(|known| known.name == policy)?.config.layers;
-    let written = value_at(sources.tree.as_ref()?, &format!("policies.{policy}"))?;
+    let written = value_at(
+        model.sources()?.tree.as_ref()?,
+        &format!("policies.{policy}"),
+    )?;
     let layers = expanded(written.items());
     let layers = layers.iter().map(yaml::json).zip(resolved);
     Some(

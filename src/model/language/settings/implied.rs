@@ -1,13 +1,13 @@
 //! The values that presets imply, as a model would write them.
 
-use crate::{FailoverAgent, MessageQueue, Model, Sharing, Sources, effective_layers_in};
+use crate::{FailoverAgent, MessageQueue, Model, Sharing, Sources, effective_layers};
 use clock::Duration;
 use serde_json::{Value, json};
 
 /// The value at a path. That of a policy, a service or a queue has the keys that its presets imply.
 pub fn effective_value(model: &Model, sources: &Sources, path: &str) -> Option<Value> {
     let implied = match Vec::from_iter(path.split('.'))[..] {
-        ["policies", name] => return effective_layers_in(model, sources, name),
+        ["policies", name] => return effective_layers(model, name),
         ["services", name] => agent_values(
             model,
             model

@@ -47,7 +47,7 @@ fn effective_layers_are_the_same_policy() {
     for policy in policies {
         let text = around_layers(&policy);
         let before = loaded(&text, &[]);
-        let layers = effective_layers(&before, "p").unwrap();
+        let layers = effective_layers(&before.model, "p").unwrap();
         let mut sets = vec![Set::new("policies.p", yaml(&layers))];
         for (index, layer) in layers.as_array().unwrap().iter().enumerate() {
             let (kind, settings) = layer.as_object().unwrap().iter().next_back().unwrap();
@@ -80,8 +80,8 @@ fn effective_layers_have_the_values_of_presets_and_defaults() {
         {"timeout": "1s", "cancels": false},
         {"bulkhead": {"max_concurrent": 25, "queue": 0}},
     ]);
-    assert_eq!(effective_layers(&model, "p"), Some(expected));
-    assert_eq!(effective_layers(&model, "q"), None);
+    assert_eq!(effective_layers(&model.model, "p"), Some(expected));
+    assert_eq!(effective_layers(&model.model, "q"), None);
 }
 
 #[test]

@@ -197,7 +197,7 @@ impl Policies {
 fn slow_calls(loaded: &Loaded, policy: &str, settings: &[Setting]) -> Option<(PolicyKnob, String)> {
     let path = Some(format!("policies.{policy}.{SLOW_CALL}"))
         .filter(|path| loaded.sources.value(path).is_none())?;
-    let layers = effective_layers(loaded, policy)?;
+    let layers = effective_layers(&loaded.model, policy)?;
     let breaker = layers
         .as_array()?
         .iter()

@@ -138,7 +138,7 @@ pub(super) fn settings(site: &Site<'_>) -> Vec<Setting> {
 pub(crate) fn policy_settings(loaded: &Loaded, name: &str) -> Vec<Setting> {
     let (owner, layers) = (
         format!("policies.{name}"),
-        effective_layers(loaded, name).unwrap_or_default(),
+        effective_layers(&loaded.model, name).unwrap_or_default(),
     );
     let (mut all, mut is_per_attempt) = (Vec::new(), false);
     for key in keys_within(&owner, &layers) {

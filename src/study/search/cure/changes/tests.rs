@@ -116,7 +116,8 @@ fn dotnet_starts_with_every_changed_setting() {
     let mut longest_attempt = 0.0_f64;
     for edit in moves.flat_map(|lever| &lever.rungs) {
         let layers =
-            model::effective_layers(&loaded(&[&before[..], &edit.sets].concat()), "p").unwrap();
+            model::effective_layers(&loaded(&[&before[..], &edit.sets].concat()).model, "p")
+                .unwrap();
         let ms = |path| {
             model::parse_quantity(layers.pointer(path).unwrap().as_str().unwrap())
                 .unwrap()
