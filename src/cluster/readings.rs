@@ -16,7 +16,6 @@ pub struct InstanceLoad {
 
 /// The load of one node that has `cores` or `memory`.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-
 pub struct NodeLoad {
     /// The cores at work, in [`Self::PARTS`].
     pub busy: Gauge,

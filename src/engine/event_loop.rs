@@ -77,6 +77,15 @@ impl<E: Payload> Engine<E> {
         self.add(self.time_of(at), event, Wheel::push_aside)
     }
 
+    /// Schedules `event` with the stamp of a cancelled one, whose place it takes among the events of that instant.
+    #[cold]
+    pub fn schedule_in_place_of(&mut self, stamp: Stamp, at: Instant, event: E) {
+        let time = self.time_of(at);
+        if time < TIME_END {
+            put(&mut self.list, key::pack(time, stamp.0, event.pack()));
+        }
+    }
+
     #[inline(always)]
     fn time_of(&self, at: Instant) -> u64 {
         debug_assert!(at.as_nanos() >= self.list.now, "scheduled in the past");

@@ -42,6 +42,10 @@ impl<T> Fair<T> {
         self.len += 1;
     }
 
+    pub(crate) fn peek(&self) -> Option<&T> {
+        self.lines[self.turns.front()?].front()
+    }
+
     pub(crate) fn pop(&mut self) -> Option<T> {
         let (item, was_last) = self.remove_next()?;
         if !was_last {

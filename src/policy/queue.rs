@@ -112,6 +112,25 @@ impl Queue {
         }
     }
 
+    /// The item that [`pop`](Self::pop) would take out now.
+    pub fn peek(&mut self, now: Instant) -> Option<u32> {
+        let (_, item) = match &mut self.0 {
+            Kind::Fifo(queue) | Kind::Codel(queue, _) => queue.front(),
+            Kind::AdaptiveLifo(queue, codel) => {
+                codel.observe(now, now.since(queue.front()?.0));
+                if codel.overloaded() {
+                    queue.back()
+                } else {
+                    queue.front()
+                }
+            }
+            Kind::Fair(fair) => fair.peek(),
+            Kind::Lifo(stack) => stack.last(),
+            Kind::Priority { heap, .. } => heap.peek().map(|Reverse((_, _, entry))| entry),
+        }?;
+        Some(*item)
+    }
+
     /// Takes the next item out; `None` when there is none.
     #[inline(always)]
     pub fn pop(&mut self, now: Instant) -> Option<Popped> {

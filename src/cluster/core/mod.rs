@@ -74,7 +74,6 @@ use policy::{Action, Frame, Pushback, Unavailability};
 use protocol::ordered_map::OrderedMap;
 use slot_set::SlotSet;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
-
 use workload::Workload;
 
 // All that the stations and the world can name.

@@ -130,7 +130,7 @@ impl ServiceDiscovery {
 
 /// Whether a caller is cut off from the new primary, but still reaches an old one.
 fn stays_with_old_primary(core: &Core, caller: Address, service: u32) -> bool {
-    let is_cut_off = |id| core.cut_by(caller, id).is_some();
+    let is_cut_off = |id| core.is_cut(caller, id);
     let mut instances = core.instances_of(service);
     core.services[service as usize]
         .leader

@@ -215,7 +215,7 @@ impl Queues {
 
     /// Sends a packet over a connection, which loses it only if the network is cut, and TCP does not outlast that.
     fn stream(&mut self, core: &mut Core, from: SlotId, to: SlotId, queue: u32, body: Body) {
-        let is_cut = core.cut_by(Address::Instance(from), to).is_some();
+        let is_cut = core.is_cut(Address::Instance(from), to);
         if is_cut && core.resends_between(from, to) {
             return self.send(core, from, to, queue, body);
         }

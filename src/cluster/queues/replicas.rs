@@ -131,8 +131,7 @@ impl ReplicaSet {
             let is_refused =
                 |&other: &SlotId| reach(core, other, Some(*instance)) == Reach::Refuses;
             let is_noticed = self.is_quorum && live.iter().any(is_refused);
-            let is_told =
-                |&other: &SlotId| core.cut_by(Address::Instance(*instance), other).is_none();
+            let is_told = |&other: &SlotId| !core.is_cut(Address::Instance(*instance), other);
             if live.contains(instance) {
                 *fenced_at = None;
             } else if is_noticed || stopping == Some(*instance) && live.iter().any(is_told) {

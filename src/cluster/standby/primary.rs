@@ -323,6 +323,6 @@ impl Primary {
     }
 
     fn is_cut_from(&self, core: &Core, id: SlotId) -> bool {
-        core.cut_by(Address::Instance(self.instance), id).is_some()
+        core.is_cut(Address::Instance(self.instance), id)
     }
 }

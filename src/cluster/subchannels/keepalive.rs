@@ -160,7 +160,7 @@ impl Subchannels {
             self.channels[&phase.peers].caller,
             self.instance(core, phase),
         );
-        core.has_vanished(host) || core.cut_by(caller, host).is_some()
+        core.has_vanished(host) || core.is_cut(caller, host)
     }
 
     /// Each of its requests fails by an event of its own.

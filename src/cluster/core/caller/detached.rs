@@ -5,9 +5,7 @@
 
 use super::attempt::GiveUpReason;
 use super::state::{Call, CallMode};
-
 use crate::core::{CallId, Core, Event, SlotId, TaskId};
-
 use engine::{Keyed, Stamp};
 use policy::{CallEvent, Outcome, TimerId};
 
@@ -46,11 +44,12 @@ impl Core {
         let awaited = |root: &TaskId| pipeline.awaits(new_frames, self.tasks[*root].attempt);
         let attempts = Vec::from_iter(self.tasks.list(self.calls[call].attempts).filter(awaited));
         for slot in slots {
-            if std::mem::replace(&mut self.timers[from + slot], Stamp::NONE) != Stamp::NONE {
+            let stamp = std::mem::replace(&mut self.timers[from + slot], Stamp::NONE);
+            if stamp != Stamp::NONE {
                 let due = self.timers_due[from + slot].max(self.now);
-                self.timers_due[to + slot] = due;
-                self.timers[to + slot] =
-                    self.engine.schedule(due, Event::Timer((to + slot) as u32));
+                (self.timers[to + slot], self.timers_due[to + slot]) = (stamp, due);
+                self.engine
+                    .schedule_in_place_of(stamp, due, Event::Timer((to + slot) as u32));
             }
         }
         if self.urgent_work.woken.contains(&call) {

@@ -6,6 +6,7 @@
 
 use crate::core::{CallId, Core, Event, NONE, Notice, SlotId, TaskId};
 use crate::span::Activity;
+use clock::Instant;
 
 impl Core {
     /// Whether an attempt of a call waits if it finds no instance.
@@ -19,7 +20,7 @@ impl Core {
         let id = self.calls[call].peers;
         let service = self.peers[id].service;
         self.tasks[root].instance = SlotId::NONE;
-        self.services[service as usize].awaiting.push_back(root);
+        self.push_awaiting(service, self.now, root);
         if self.reporter.details {
             self.reporter.activity(root, Activity::AwaitingInstance);
         }
@@ -45,11 +46,27 @@ impl Core {
 
     /// Sends the waiting attempts whose callers know an instance by now, and drops those that were given up.
     pub(crate) fn send_awaiting(&mut self, service: u32) {
-        for root in std::mem::take(&mut self.services[service as usize].awaiting) {
-            if !self.end_wait(root, service) {
-                self.services[service as usize].awaiting.push_back(root);
+        self.fill_slots(service);
+        let mut rest = Vec::from_iter(self.services[service as usize].awaiting.drain());
+        rest.sort_by_key(|(since, _)| *since);
+        for (since, root) in rest {
+            if !self.end_wait(root.into(), service) {
+                self.push_awaiting(service, since, root.into());
             }
         }
+    }
+
+    fn push_awaiting(&mut self, service: u32, since: Instant, root: TaskId) {
+        let (queue, origin) = (
+            &mut self.services[service as usize].awaiting,
+            self.tasks[root].origin,
+        );
+        let rank = if queue.is_fair() {
+            origin.tenant()
+        } else {
+            origin.priority(&self.workloads)
+        };
+        queue.push(since, root.into(), rank);
     }
 
     /// An attempt at an instance has ended for its caller.
@@ -62,14 +79,14 @@ impl Core {
         }
     }
 
-    /// Sends the attempts that have waited longest, until one finds no slot.
+    /// Sends attempts in the order of the service's queue discipline, until one finds no slot.
     pub(crate) fn fill_slots(&mut self, service: u32) {
         let at = service as usize;
         while !self.services[at].free_slots.is_empty()
-            && let Some(&root) = self.services[at].awaiting.front()
-            && self.end_wait(root, service)
+            && let Some(root) = self.services[at].awaiting.peek(self.now)
+            && self.end_wait(root.into(), service)
         {
-            self.services[at].awaiting.pop_front();
+            self.services[at].awaiting.pop(self.now);
         }
     }
 

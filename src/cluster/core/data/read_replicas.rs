@@ -227,7 +227,7 @@ impl Core {
         let sender = self.services[owner].leader.or(first);
         let from = self.instances[sender.unwrap_or(self.first_instances[owner])].location;
         let arrivals = store.replicas.iter().zip(0..).map(|(replica, number)| {
-            if self.network.cut_by(from, replica.location).is_some() {
+            if self.network.is_cut(from, replica.location) {
                 return Instant::NEVER;
             }
             let key = Keyed::child(store.key, number);

@@ -44,7 +44,6 @@ use policy::Queue;
 use processor_sharing::ProcessorSharing;
 use protocol::ordered_map::OrderedMap;
 use stats::Gauge;
-use std::collections::VecDeque;
 use write_log::WriteLog;
 
 /// A running copy of a service, and the slot that it is in.
@@ -235,7 +234,7 @@ pub(crate) struct ServiceState {
     pub(crate) write_log: WriteLog,
     /// Whether attempts wait while there is no instance, and those that do.
     pub(crate) scales_to_zero: bool,
-    pub(crate) awaiting: VecDeque<TaskId>,
+    pub(crate) awaiting: Queue,
     /// The time after which an instance that is still starting is killed.
     pub(crate) startup_timeout: Option<clock::Duration>,
     /// By instance: how many more attempts it may be sent; empty without [`model::Service::request_slots`].
@@ -291,11 +290,7 @@ pub(super) fn instances(model: &Model, placed: &Placed) -> Table<SlotId, Instanc
                 replica,
                 workers: service.workers,
                 busy: 0,
-                queue: if service.server.is_fair {
-                    Queue::fair()
-                } else {
-                    Queue::new(service.server.discipline)
-                },
+                queue: queue_of(service),
                 waiting: 0,
                 unaccepted: 0,
                 sharing: ProcessorSharing::of(service, shares_cores),
@@ -392,7 +387,10 @@ pub(super) fn services(model: &Model) -> Vec<ServiceState> {
             WriteLog::new(model.slots(number), lag, service.failover_agent().is_some())
         }),
         scales_to_zero: service.autoscale.as_ref().is_some_and(|it| it.min == 0),
-        awaiting: VecDeque::new(),
+        awaiting: match service.request_slots() {
+            Some(_) => queue_of(service),
+            None => Queue::new(policy::config::Discipline::Fifo),
+        },
         startup_timeout: model.services[number].lifecycle.startup_timeout,
         free_slots: (service.request_slots())
             .map_or_else(Vec::new, |slots| vec![slots; model.slots(number) as usize]),
@@ -410,4 +408,12 @@ pub(super) fn first_instances(model: &Model) -> Vec<SlotId> {
         Some(first)
     });
     firsts.collect()
+}
+
+fn queue_of(service: &model::Service) -> Queue {
+    if service.server.is_fair {
+        Queue::fair()
+    } else {
+        Queue::new(service.server.discipline)
+    }
 }

@@ -335,7 +335,7 @@ impl Core {
             let exists = peers.caller == SlotId::NONE || !self.instances[peers.caller].is_standby;
             let state = peers.hosts.subchannel(instance.local).state;
             peers.service == instance.service
-                && (exists && self.cut_by(peers.address, id).is_some()
+                && (exists && self.is_cut(peers.address, id)
                     || self.is_up(peers.address) && state == Connectivity::Ready)
         };
         let lives = |root: TaskId| {

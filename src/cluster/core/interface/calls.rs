@@ -137,7 +137,7 @@ impl Core {
             let from = Address::Instance(self.caller_of(call));
             (self.tasks.list(self.calls[call].attempts))
                 .map(|root| self.tasks[root].instance)
-                .any(|to| to != SlotId::NONE && self.cut_by(from, to).is_some())
+                .any(|to| to != SlotId::NONE && self.is_cut(from, to))
         };
         self.lost_attempts(caller).next().is_some() || self.awaited_call(caller).is_some_and(is_cut)
     }

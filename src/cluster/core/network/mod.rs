@@ -20,7 +20,7 @@ use engine::{Bits, Keyed, Sampler};
 use location::{Location, has_address};
 use model::{Model, Place};
 use std::hint::select_unpredictable;
-use tcp::Connection;
+use tcp::{Connection, mean_wait_ns};
 
 /// The delay and the loss of messages.
 #[derive(Debug)]
@@ -36,6 +36,13 @@ impl Path {
     fn is_instant(&self) -> bool {
         self.loss == 0 && matches!(self.latency, Sampler::Constant(0))
     }
+}
+
+#[derive(Default)]
+struct MeanTransit {
+    latency_ns: f64,
+    /// The share of the messages that are lost.
+    loss: f64,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -294,16 +301,57 @@ impl Network {
         self.disturbances.iter().find(cuts).map(|cut| cut.fault)
     }
 
-    /// The mean time that faults add to a message and its response.
-    fn added_round_trip(&self, one: Location, other: Location) -> Duration {
-        let added = self.disturbances.iter().map(|it| match &it.kind {
-            DisturbanceKind::Delay { from, to, add } if one != other => {
-                let delays = |a, b| f64::from(u8::from(matches(*from, a) && matches(*to, b)));
-                add.mean() * (delays(one, other) + delays(other, one))
+    /// Whether all messages between two places are lost, in at least one direction.
+    pub(in crate::core) fn is_cut(&self, one: Location, other: Location) -> bool {
+        self.cut_by(one, other).is_some()
+            || self.loses
+                && self
+                    .mean_transit(one, other)
+                    .loss
+                    .max(self.mean_transit(other, one).loss)
+                    >= 1.0
+    }
+
+    /// The mean time of a message and its response, including the waits until TCP has resent them.
+    fn mean_round_trip(&self, one: Location, other: Location) -> Duration {
+        let both = [self.mean_transit(one, other), self.mean_transit(other, one)];
+        Duration::from_nanos_f64(
+            both.iter()
+                .map(|it| it.latency_ns + mean_wait_ns(it.loss))
+                .sum(),
+        )
+    }
+
+    /// What a link and the current faults together do to messages in one direction.
+    fn mean_transit(&self, from: Location, to: Location) -> MeanTransit {
+        if from == to {
+            return MeanTransit::default();
+        }
+        let path = &self.paths[self.path(from, to) as usize];
+        let mut latency_ns = path.latency.mean();
+        let mut arriving = 1.0 - path.loss as f64 / (1_u64 << 53) as f64;
+        for disturbance in &self.disturbances {
+            match &disturbance.kind {
+                DisturbanceKind::Delay {
+                    from: a,
+                    to: b,
+                    add,
+                } if matches(*a, from) && matches(*b, to) => latency_ns += add.mean(),
+                DisturbanceKind::Loss {
+                    from: a,
+                    to: b,
+                    ratio,
+                } if matches(*a, from) && matches(*b, to) => arriving *= 1.0 - ratio,
+                DisturbanceKind::Partition { groups } if divides(groups, from, to) => {
+                    arriving = 0.0
+                }
+                _ => {}
             }
-            _ => 0.0,
-        });
-        Duration::from_nanos_f64(added.sum())
+        }
+        MeanTransit {
+            latency_ns,
+            loss: 1.0 - arriving,
+        }
     }
 
     /// Whether no message is delayed or lost on a way.

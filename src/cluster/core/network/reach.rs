@@ -3,14 +3,11 @@
 //! Such a mechanism asks here, and never looks at its peer. What lies behind a cut is thus always just unresponsive.
 
 use super::location::Location;
-use super::tcp::MIN_RTO;
+use super::tcp::{MAX_RETRANSMISSIONS, backoff};
 use crate::core::{Address, Core, NONE, SlotId};
 use clock::Duration;
 use engine::Keyed;
 use model::ZoneId;
-
-/// Linux's `tcp_retries2`.
-const MAX_RETRANSMISSIONS: u32 = 15;
 
 /// What a request meets, from the best to the worst.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -36,7 +33,7 @@ impl Core {
         }
     }
 
-    /// Whether the network carries a round trip, and its faults delay that by no more than `patience` on average.
+    /// Whether the network carries a round trip, in no more than `patience` on average.
     pub(crate) fn is_linked(&self, from: Address, to: SlotId, patience: Duration) -> bool {
         self.are_linked(from, Address::Instance(to), patience)
     }
@@ -44,9 +41,16 @@ impl Core {
     /// The same for any two addresses.
     pub(crate) fn are_linked(&self, from: Address, to: Address, patience: Duration) -> bool {
         let (here, there) = (self.location(from), self.location(to));
-        !self.network.is_disturbed()
-            || self.network.cut_by(here, there).is_none()
-                && self.network.added_round_trip(here, there) <= patience
+        self.network.is_instant()
+            || !self.network.is_cut(here, there)
+                && (patience == Duration::MAX
+                    || self.network.mean_round_trip(here, there) <= patience)
+    }
+
+    /// Whether the network allows no connection from an address to an instance.
+    pub(crate) fn is_cut(&self, from: Address, to: SlotId) -> bool {
+        self.network
+            .is_cut(self.location(from), self.instances[to].location)
     }
 
     /// The number in the model of a fault that allows no connection from an address to an instance.
@@ -55,13 +59,13 @@ impl Core {
         Some(self.faults[fault as usize].number)
     }
 
-    /// Whether a fault allows no connection from an instance to a machine in a zone that belongs to no service.
+    /// Whether the network allows no connection from an instance to a machine in a zone that belongs to no service.
     pub(crate) fn is_cut_from_zone(&self, from: SlotId, zone: ZoneId) -> bool {
         let (here, there) = (
             self.instances[from].location,
             Location::machine(NONE, Some(zone)),
         );
-        self.network.cut_by(here, there).is_some()
+        self.network.is_cut(here, there)
     }
 
     /// Whether a message is certain to arrive at the instant at which it is sent.
@@ -71,15 +75,10 @@ impl Core {
                 || (self.network).takes_no_time(self.location(from), self.location(to)))
     }
 
-    /// Whether a fault with `retransmit` acts between two instances, in either direction.
+    /// Whether TCP resends what is lost between two instances, in either direction.
     pub(crate) fn resends_between(&self, one: SlotId, other: SlotId) -> bool {
         let (one, other) = (self.instances[one].location, self.instances[other].location);
-        let by_fault = |from, to| {
-            self.network
-                .resending(from, to)
-                .is_some_and(|it| it.fault.is_some())
-        };
-        by_fault(one, other) || by_fault(other, one)
+        self.network.resending(one, other).is_some() || self.network.resending(other, one).is_some()
     }
 
     /// How long data takes over a connection that is not cut, and that sends lost packets again as TCP does.
@@ -115,7 +114,7 @@ fn stream_time(mut send: impl FnMut() -> Option<Duration>) -> Duration {
         if let Some(time) = send() {
             return waited.saturating_add(time);
         }
-        waited = waited.saturating_add(MIN_RTO.saturating_mul(1 << losses));
+        waited = waited.saturating_add(backoff(losses));
     }
     waited
 }

@@ -1,4 +1,4 @@
-//! TCP resends what a link or a fault with `retransmit` loses, until it arrives or the connection times out.
+//! TCP resends what a link or a fault loses, until it arrives or the connection times out.
 //!
 //! Each message is a single segment on an open connection of its own, and counts as in transit while it waits. The limits
 //! are Linux's defaults, and `benches/servers/tcp.py` measures the schedule.
@@ -19,6 +19,24 @@ pub(in crate::core) const MAX_RTO: Duration = Duration::from_secs(120);
 /// How long a closed socket still resends its data: nine doubling timeouts, as `tcp_orphan_retries` is 8
 /// (Linux 6.1, `Documentation/networking/ip-sysctl.rst`).
 const ORPHAN_TIMEOUT: Duration = Duration::from_millis(102_200);
+
+/// Linux's `tcp_retries2`.
+pub(super) const MAX_RETRANSMISSIONS: u32 = 15;
+
+/// The wait after a loss that follows so many others.
+pub(super) fn backoff(earlier_losses: u32) -> Duration {
+    MIN_RTO.saturating_mul(1 << earlier_losses).min(MAX_RTO)
+}
+
+/// The mean time that a message waits to be resent, if this share of all tries is lost.
+pub(super) fn mean_wait_ns(loss: f64) -> f64 {
+    let mut all_lost = 1.0;
+    let waits = (0..MAX_RETRANSMISSIONS).map(|earlier_losses| {
+        all_lost *= loss;
+        all_lost * backoff(earlier_losses).as_nanos() as f64
+    });
+    waits.sum()
+}
 
 /// The messages that wait to be sent again.
 #[derive(Debug)]

@@ -124,7 +124,7 @@ impl Datacenter {
             .leader
             .into_iter()
             .chain(core.instances_of(servers as u32));
-        let linked = servers.find(|&server| core.cut_by(from, server).is_none());
+        let linked = servers.find(|&server| !core.is_cut(from, server));
         linked.map(Address::Instance)
     }
 
@@ -189,9 +189,8 @@ impl Datacenter {
             return;
         };
         let leader = core.services[servers].leader.filter(|&leader| {
-            let votes = |server| {
-                runs(core, server) && core.cut_by(Address::Instance(leader), server).is_none()
-            };
+            let votes =
+                |server| runs(core, server) && !core.is_cut(Address::Instance(leader), server);
             runs(core, leader) && is_majority(core, servers, votes)
         });
         let before = std::mem::replace(&mut self.leader, leader);

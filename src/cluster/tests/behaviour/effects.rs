@@ -117,7 +117,7 @@ fn an_order_is_not_open_because_an_acknowledgement_is_missing() {
     let log = Shop {
         protocol: "protocol: tcc",
         take: "compute: 100ms",
-        rest: "faults: [{at: 1100500us, loss: {from: card, to: order, ratio: 100%}}]",
+        rest: "faults: [{at: 1100500us, loss: {from: card, to: order, ratio: 100%, retransmit: false}}]",
         ..OWN
     }
     .run();
@@ -194,7 +194,7 @@ fn a_refund_runs_after_a_crash_but_not_after_a_failure_or_a_lost_request() {
             ("at: 1050ms, crash: {service: card}", 10, Compensated),
             ("at: 1050ms, errors: {service: card, ratio: 100%}", 0, Stuck),
             (
-                "at: 900ms, loss: {from: order, to: card, ratio: 100%}",
+                "at: 900ms, loss: {from: order, to: card, ratio: 100%, retransmit: false}",
                 0,
                 Refused,
             ),
@@ -245,7 +245,7 @@ fn a_late_compensation_undoes_the_charge_that_another_saga_has_relied_on() {
         take: "{write: goods.taken, once: true}",
         effects: "cards.booked, goods.taken",
         client: "retry: {attempts: 2}, timeout: 1s",
-        rest: "faults: [{at: 1050ms, for: 100ms, loss: {from: order, to: stock, ratio: 100%}}]",
+        rest: "faults: [{at: 1050ms, for: 100ms, loss: {from: order, to: stock, ratio: 100%, retransmit: false}}]",
         ..OWN
     }
     .run();
@@ -257,7 +257,7 @@ fn an_orchestrator_counts_its_tries_while_the_participant_is_away() {
     for fault in [
         "crash: {service: card}",
         "crash: {service: card, mode: blackhole}",
-        "partition: {groups: [[order], [card]]}",
+        "partition: {groups: [[order], [card]], retransmit: false}",
     ] {
         let log = Shop {
             protocol: "protocol: saga, undo_attempts: 3",

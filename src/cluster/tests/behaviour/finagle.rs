@@ -19,12 +19,12 @@ faults: [{faults}]
 const THREE_HOSTS: &str = "instances: 3, balancer: {least_requests: {choices: 2}}";
 
 /// The same fault for 30 s in each of so many rounds of 150 s, which leave time to recover.
-const ROUNDS: usize = 20;
+const ROUND_COUNT: usize = 20;
 
 fn in_rounds(fault: &str) -> Log {
     let faults =
-        (0..ROUNDS).map(|round| format!("{{at: {}s, for: 30s, {fault}}}", 10 + 150 * round));
-    let duration = format!("{}s", 150 * ROUNDS);
+        (0..ROUND_COUNT).map(|round| format!("{{at: {}s, for: 30s, {fault}}}", 10 + 150 * round));
+    let duration = format!("{}s", 150 * ROUND_COUNT);
     calling(&duration, THREE_HOSTS, &Vec::from_iter(faults).join(", "))
 }
 
@@ -35,7 +35,7 @@ fn failures(log: &Log) -> usize {
 /// Of 1,000 requests, 417 and 438 failed, where the outage alone explains 300.
 #[test]
 fn fail_fast_prolongs_an_outage_as_measured() {
-    let per_round = failures(&in_rounds("crash: {service: s}")) as f64 / ROUNDS as f64;
+    let per_round = failures(&in_rounds("crash: {service: s}")) as f64 / ROUND_COUNT as f64;
     assert!((per_round / 427.6 - 1.0).abs() < 0.1, "{per_round}");
 }
 

@@ -227,3 +227,33 @@ workloads: {w: {target: api.outer, policy: client, AT(1000)}}
     assert_eq!(log.lost("api->api.inner"), [(1000.0, 1100.0)]);
     assert!(log.attempts("api->api.inner").is_empty());
 }
+
+/// Four requests wait for the only instance, which starts in 10 s.
+#[test]
+fn requests_wait_for_any_instance_in_the_order_of_the_queue_discipline() {
+    let ends = |discipline: &str| {
+        let model = format!(
+            "
+services:
+  f:
+    instances: 0
+    startup: 10s
+    queue: {{discipline: {discipline}}}
+    autoscale: {{min: 0, max: 2, concurrency: 1, interval: 11500ms}}
+    endpoints: {{e: [compute: 10s]}}
+workloads: {{w: {{target: f.e, AT(1000 2000 3000 4000)}}}}
+"
+        );
+        let calls = run_for("60s", &model).calls("w->f.e");
+        Vec::from_iter(calls.iter().map(|(from, to, _)| (from / 1e3, to / 1e3)))
+    };
+    // The second instance is up at 21.5 s, and takes a request that the first one has not begun.
+    assert_eq!(
+        ends("fifo"),
+        [(1.0, 21.0), (2.0, 31.0), (3.0, 31.5), (4.0, 41.0)]
+    );
+    assert_eq!(
+        ends("lifo"),
+        [(4.0, 21.0), (3.0, 31.0), (2.0, 31.5), (1.0, 41.0)]
+    );
+}

@@ -82,3 +82,14 @@ fn silent_consumers_are_noticed_within_a_tenth_of_the_time_of_real_rabbitmq() {
     // An idle consumer's heartbeat races with the broker's check. In one run, this connection was closed one check sooner.
     assert_eq!(misses, ["heartbeat=10 age=11 busy=false"]);
 }
+
+/// If 90 % of the packets are lost, TCP needs minutes to get one through.
+#[test]
+fn heartbeats_fail_if_tcp_needs_longer_than_their_timeout() {
+    let lossy = |ratio| {
+        let fault = format!("loss: {{from: worker-1, to: mq, ratio: {ratio}}}");
+        redelivered_after("60", 15.0, &fault)
+    };
+    assert_eq!(lossy("10%"), None);
+    assert_eq!(lossy("90%"), Some(165.0));
+}

@@ -140,11 +140,11 @@ fn a_lost_request_is_never_served_and_a_lost_answer_is() {
         (20.0, 50.0, Timeout),
         (200.0, 208.0, Success),
     ];
-    let log = faulty("loss: {from: front, to: back, ratio: 1}");
+    let log = faulty("loss: {from: front, to: back, ratio: 1, retransmit: false}");
     assert_eq!(log.calls("front->back.e"), expected);
     assert_eq!(log.calls("w->front.e")[1], (20.0, 50.0, Error));
     assert_eq!(log.completed("back"), [8.0, 208.0]);
-    let log = faulty("loss: {from: back, to: front, ratio: 1}");
+    let log = faulty("loss: {from: back, to: front, ratio: 1, retransmit: false}");
     assert_eq!(log.calls("front->back.e"), expected);
     assert_eq!(log.completed("back"), [8.0, 28.0, 208.0]);
 }
@@ -161,7 +161,9 @@ fn a_partition_blocks_both_directions_and_ends() {
         "[back], [front, w]",
         "[back-1], [front-1]",
     ] {
-        let log = faulty(&format!("partition: {{groups: [{groups}]}}"));
+        let log = faulty(&format!(
+            "partition: {{groups: [{groups}], retransmit: false}}"
+        ));
         assert_eq!(log.calls("front->back.e"), expected, "{groups}");
         assert_eq!(log.completed("back"), [8.0, 208.0], "{groups}");
     }
@@ -188,7 +190,7 @@ fn messages_under_way_when_a_partition_begins_arrive() {
 network: {within_zone: {latency: 10ms}}
 services: {s: {endpoints: {e: [compute: 10ms]}}}
 workloads: {w: {target: s.e, AT(0 6)}}
-faults: [{at: 5ms, for: 10ms, partition: {groups: [[w], [s]]}}]
+faults: [{at: 5ms, for: 10ms, partition: {groups: [[w], [s]], retransmit: false}}]
 ");
     // The first request is sent before the fault, its answer after it.
     assert_eq!(log.calls("w->s.e"), [(0.0, 30.0, Success)]);

@@ -119,9 +119,9 @@ faults: [{{at: 1s, for: 1500ms, partition: {{groups: [[app], [db]]{keys}}}}}]"
         ))
         .calls("w->app.show")
     };
-    assert_eq!(calls(""), [(1950.0, 6950.0, Timeout)]);
+    assert_eq!(calls(", retransmit: false"), [(1950.0, 6950.0, Timeout)]);
     // TCP tries again after 200, 400 and 800 ms.
-    assert_eq!(calls(", retransmit: true"), [(1950.0, 2800.0, Success)]);
+    assert_eq!(calls(""), [(1950.0, 2800.0, Success)]);
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! Faults with `retransmit`. Unless stated, a message takes 1 ms, so TCP resends it after 202, 404, 808 and 1,616 ms.
+//! What TCP resends after a fault. Unless stated, a message takes 1 ms, so TCP resends it after 202, 404, 808 and 1,616 ms.
 
 use crate::log::{Log, run, run_for};
 use crate::transactions::ended;
@@ -33,6 +33,17 @@ fn a_gap_delays_a_request_or_its_response() {
         assert_eq!(log.calls(CALL), [(1.0, 1629.0, Success)]);
         let log = call("5s", &fault.replace("true", "false"));
         assert_eq!(log.calls(CALL), [(1.0, 5001.0, Timeout)]);
+    }
+}
+
+#[test]
+fn a_fault_resends_by_default_as_a_link_does() {
+    for fault in [
+        "partition: {groups: [[front], [back]]}",
+        "loss: {to: back, ratio: 100%}",
+    ] {
+        let log = call("5s", &format!("{{at: 0s, for: 1s, {fault}}}"));
+        assert_eq!(log.calls(CALL), [(1.0, 1629.0, Success)]);
     }
 }
 

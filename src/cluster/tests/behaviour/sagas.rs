@@ -117,14 +117,15 @@ fn completed_steps_are_compensated_when_a_step_fails() {
 fn a_compensation_is_retried_until_it_succeeds() {
     let keys = format!("{FAILING}, retry_interval: 4ms");
     // The first request to undo is lost at 10, the second arrives at 15.
-    let lost = "faults: [{at: 9500us, for: 1ms, loss: {from: order, to: stock, ratio: 100%}}]";
+    let lost = "faults: [{at: 9500us, for: 1ms, loss: {from: order, to: stock, ratio: 100%, retransmit: false}}]";
     assert_eq!(compensated(&shop(&keys, "0", lost)), [17.0]);
     // The crash interrupts the compensation; after a repeated request at 14, it is done again from 15.
     let crash = "faults: [{at: 12ms, for: 2ms, crash: {service: stock}}]";
     assert_eq!(compensated(&shop(&keys, "0", crash)), [17.0]);
     // The acknowledgement is lost at 13; after a repeated request at 14, the compensation need not be done
     // again.
-    let lost = "faults: [{at: 12500us, for: 1ms, loss: {from: stock, ratio: 100%}}]";
+    let lost =
+        "faults: [{at: 12500us, for: 1ms, loss: {from: stock, ratio: 100%, retransmit: false}}]";
     let log = shop(&keys, "0", lost);
     assert_eq!(compensated(&log), [13.0]);
     let sent = [1.0, 7.0, 8.0, 9.0, 10.0, 13.0, 14.0, 15.0];
@@ -261,7 +262,7 @@ fn reservations_expire_when_the_coordinator_is_silent() {
 #[test]
 fn a_confirm_that_comes_too_late_is_an_anomaly() {
     let keys = format!("{TCC}, reserved_for: 20ms, retry_interval: 10ms");
-    let lost = "faults: [{at: 7500us, for: 25ms, loss: {from: order, to: stock, ratio: 100%}}]";
+    let lost = "faults: [{at: 7500us, for: 25ms, loss: {from: order, to: stock, ratio: 100%, retransmit: false}}]";
     let log = shop(&keys, "0", lost);
     // The requests to confirm of 8, 18 and 28 are lost, and the reservation of `stock` expires at 27. The
     // request of 38 arrives, and is refused at 39.

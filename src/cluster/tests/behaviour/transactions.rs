@@ -152,7 +152,7 @@ fn slow_participants_are_not_waited_for() {
 fn a_vote_for_an_aborted_transaction_is_answered() {
     // As above, but the message to `money` at 5 is lost.
     let keys = format!("{BOTH}, prepare_timeout: 4ms");
-    let lost = "faults: [{at: 4500us, for: 1ms, loss: {from: order, to: money, ratio: 100%}}]";
+    let lost = "faults: [{at: 4500us, for: 1ms, loss: {from: order, to: money, ratio: 100%, retransmit: false}}]";
     assert_eq!(in_doubt(&shop(&keys, "0", lost)), [(7.0, 2.0)]);
 }
 
@@ -172,7 +172,7 @@ fn a_coordinator_that_crashes_undecided_has_aborted() {
 fn a_coordinator_resends_its_decision_after_a_restart() {
     let faults = "
 faults:
-  - {at: 7500us, for: 1ms, loss: {from: order, to: stock, ratio: 100%}}
+  - {at: 7500us, for: 1ms, loss: {from: order, to: stock, ratio: 100%, retransmit: false}}
   - {at: 8500us, for: 10ms, crash: {service: order}}
 ";
     let log = shop(BOTH, "0", faults);
@@ -189,7 +189,7 @@ faults:
 fn cooperative_termination_learns_the_outcome_from_peers() {
     let faults = "
 faults:
-  - {at: 7500us, for: 1ms, loss: {from: order, to: stock, ratio: 100%}}
+  - {at: 7500us, for: 1ms, loss: {from: order, to: stock, ratio: 100%, retransmit: false}}
   - {at: 8500us, for: 100ms, crash: {service: order}}
 ";
     let ask = |cooperative| {
@@ -232,7 +232,9 @@ fn a_crash_before_the_vote_loses_the_work_and_the_keys() {
 fn a_lost_prepare_costs_the_time_out_and_a_lost_decision_an_inquiry() {
     let keys = format!("{BOTH}, prepare_timeout: 20ms, retry_interval: 5ms");
     let lost = |from: &str| {
-        let fault = format!("{{at: {from}, for: 1ms, loss: {{from: order, ratio: 100%}}}}");
+        let fault = format!(
+            "{{at: {from}, for: 1ms, loss: {{from: order, ratio: 100%, retransmit: false}}}}"
+        );
         shop(&keys, "0", &format!("faults: [{fault}]"))
     };
     let log = lost("500us");
@@ -247,7 +249,7 @@ fn a_lost_prepare_costs_the_time_out_and_a_lost_decision_an_inquiry() {
 #[test]
 fn a_partition_blocks_until_it_heals() {
     let keys = format!("{BOTH}, retry_interval: 5ms");
-    let cut = "faults: [{at: 6500us, for: 20ms, partition: {groups: [[order], [stock, money]]}}]";
+    let cut = "faults: [{at: 6500us, for: 20ms, partition: {groups: [[order], [stock, money]], retransmit: false}}]";
     let log = shop(&keys, "0", cut);
     // The vote of `stock` is lost at 7. `order` waits for a second, from 1; `stock` asks at 12, 17, 22, 27,
     // `money` at 10, 15, …, without an answer until the decision.
@@ -306,8 +308,9 @@ fn a_remote_coordinator_gets_the_begin_and_returns_the_outcome() {
 #[test]
 fn a_lost_begin_or_outcome_is_sent_again() {
     let lost = |from: &str, to: &str, at: &str| {
-        let fault =
-            format!("{{at: {at}, for: 1ms, loss: {{from: {from}, to: {to}, ratio: 100%}}}}");
+        let fault = format!(
+            "{{at: {at}, for: 1ms, loss: {{from: {from}, to: {to}, ratio: 100%, retransmit: false}}}}"
+        );
         let keys = format!("{BOTH}, coordinator: desk, retry_interval: 4ms");
         ended(&shop(&keys, "0", &format!("faults: [{fault}]")))
     };

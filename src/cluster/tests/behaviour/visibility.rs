@@ -61,7 +61,7 @@ fn a_message_becomes_a_dead_letter_when_it_is_next_received() {
 fn a_worker_whose_delete_is_lost_or_who_has_crashed_asks_again() {
     for (fault, again) in [
         (
-            "at: 39s, for: 2s, partition: {groups: [[worker], [mq]]}",
+            "at: 39s, for: 2s, partition: {groups: [[worker], [mq]], retransmit: false}",
             70e3,
         ),
         ("at: 35s, for: 1s, crash: {service: worker}", 36e3),

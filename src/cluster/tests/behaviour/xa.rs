@@ -149,7 +149,7 @@ fn a_lost_statement_is_sent_again() {
     let log = shop(
         BOTH,
         "0",
-        "faults: [{at: 0s, for: 100ms, loss: {from: order, to: stock, ratio: 100%}}]",
+        "faults: [{at: 0s, for: 100ms, loss: {from: order, to: stock, ratio: 100%, retransmit: false}}]",
     );
     assert_eq!(ended(&log), [(1013.0, true)]);
 }

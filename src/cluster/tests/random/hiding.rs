@@ -9,7 +9,7 @@ use serde_json::Value;
 use study::record::RunRecord;
 
 /// Shares are quotients of sums, each of which is rounded.
-const ROUNDING: f64 = 1e-9;
+const MAX_ROUNDING_ERROR: f64 = 1e-9;
 
 /// Compares a measure without the layer and with it. `None` if there is no harm to hide, or no valid model.
 fn is_not_lower(
@@ -23,7 +23,7 @@ fn is_not_lower(
         .map(|it| text_of(&patched(it, "run+: {warmup: 0s}")));
     let open = measure(&run_of(&texts[0])?).filter(|harm| *harm > 0.0)?;
     let hidden = measure(&run_of(&texts[1])?).unwrap_or(0.0);
-    if hidden >= open - ROUNDING {
+    if hidden >= open - MAX_ROUNDING_ERROR {
         return Some(Ok(()));
     }
     let both = side_by_side(&texts);

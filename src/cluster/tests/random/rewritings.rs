@@ -37,7 +37,7 @@ const SAME_STEPS: [&str; 8] = [
 const JITTER: &str = "{at: 0s, latency: {add: {uniform: {low: 1ns, high: 50us}}}}";
 
 /// Work on shared cores ends at a whole nanosecond, and these errors add up along a chain of requests.
-const ROUNDING: Duration = Duration::from_nanos(20);
+const MAX_ROUNDING_ERROR: Duration = Duration::from_nanos(20);
 
 /// `None` if one of the two is no valid model.
 type Comparison = Option<Result<(), String>>;
@@ -53,10 +53,12 @@ fn same(name: &str, ways: &[Value; 2], counts: impl Fn(&Deed) -> bool) -> Compar
         deeds.retain(&counts);
         deeds
     });
-    Some(match first_difference_beyond(ROUNDING, &one, &other) {
-        Some(deed) => Err(format!("{name}: {deed:?}\n{}", side_by_side(&texts))),
-        None => Ok(()),
-    })
+    Some(
+        match first_difference_beyond(MAX_ROUNDING_ERROR, &one, &other) {
+            Some(deed) => Err(format!("{name}: {deed:?}\n{}", side_by_side(&texts))),
+            None => Ok(()),
+        },
+    )
 }
 
 /// The first text, and the lines that only the second has.

@@ -8,6 +8,16 @@ a partition is a loss in both directions:
     faults+:
       - {at: 70301us, for: $time, loss: {from: $workload, to: $service, ratio: 100%}}
       - {at: 70301us, for: $time, loss: {from: $service, to: $workload, ratio: 100%}}
+a network's latency is a fault without an end:
+  record: Root
+  both: {network: null}
+  one: {network: {within_zone: {latency: 1003us}, between_zones: {latency: 1003us}}}
+  other: {faults+: [{at: 0s, latency: {add: 1003us}}]}
+a link that loses everything is a fault without an end:
+  record: Root
+  both: {network: null}
+  one: {network: {links: [{from: s0, to: $service, loss: 100%}]}}
+  other: {faults+: [{at: 0s, loss: {from: s0, to: $service, ratio: 100%}}]}
 a fault is its two halves:
   record: Root
   one: {faults+: [{at: 70301us, for: 80006us, errors: {service: $service, ratio: 100%}}]}

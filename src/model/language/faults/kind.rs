@@ -208,7 +208,7 @@ record! {
         required ratio: Ratio,
         /// Whether TCP resends lost messages, with Linux's backoff. A duration is the time after which it gives up,
         /// as with `TCP_USER_TIMEOUT`; `true` means about 15 minutes.
-        default retransmit: Retransmit = "false",
+        default retransmit: Retransmit = "true",
     }
 }
 
@@ -219,7 +219,7 @@ record! {
         required groups: List<List<End, 1>, 2>,
         /// Whether TCP resends lost messages, with Linux's backoff. A duration is the time after which it gives up,
         /// as with `TCP_USER_TIMEOUT`; `true` means about 15 minutes.
-        default retransmit: Retransmit = "false",
+        default retransmit: Retransmit = "true",
     }
 }
 

@@ -14,7 +14,7 @@ use std::collections::{BinaryHeap, VecDeque};
 const KEEPALIVE: Duration = Duration::from_secs(7200 + 9 * 75);
 
 /// Separates the draws of lifetimes from the other draws of a pool.
-const LIFETIME: u64 = 0x6c69_6665_7469_6d65;
+const LIFETIME_DRAW: u64 = 0x6c69_6665_7469_6d65;
 
 /// The open connections of all pools.
 #[derive(Debug, Default)]
@@ -99,7 +99,7 @@ impl Connections {
         self.servers[server].clients.push(self.clients.len());
         let lifetime = settings.lifetime.as_ref().map(sampler::lower);
         self.clients.push(Client {
-            lifetime: lifetime.map(|it| (it, Keyed::new(key ^ LIFETIME))),
+            lifetime: lifetime.map(|it| (it, Keyed::new(key ^ LIFETIME_DRAW))),
             refills,
             settings,
             server,
