@@ -110,7 +110,8 @@ impl Question for ExplainRequest {
             as_assumed: true,
             verbose: false,
         };
-        let run = run.prepare(&project)?;
+        // The `Decision` adds the runs that a verdict needs.
+        let run = run.job(&project, false)?;
         let (warnings, destination) = (
             run.warnings.clone(),
             folder(&run.destination.name, &project),

@@ -182,6 +182,13 @@ impl Question for RunRequest {
     type Result = RunResult;
 
     fn prepare(self, project: &Project) -> Result<Job<RunResult>, Error> {
+        self.job(project, true)
+    }
+}
+
+impl RunRequest {
+    /// If it `adds_runs`, a single run that meets an SLO without an interval is replaced by several.
+    pub(super) fn job(self, project: &Project, adds_runs: bool) -> Result<Job<RunResult>, Error> {
         let Chosen {
             input,
             mut sets,
@@ -208,7 +215,7 @@ impl Question for RunRequest {
         // The syntax tree is larger than the model.
         let input = (redraws || !sources.assumptions().is_empty()).then_some(input);
         let may_add_runs =
-            sources.value("run.replications").is_none() && model.slo != Slo::default();
+            adds_runs && sources.value("run.replications").is_none() && model.slo != Slo::default();
         let is_parallel = model.run.replications > 1 || may_add_runs || input.is_some();
         let mut job = Job::new(warnings, destination, move |progress| {
             let mut record = study::run(&model, &Options::default(), progress)?;

@@ -44,18 +44,17 @@ impl Service {
     }
 
     /// The most requests that an instance of a serverless service is sent at a time, while further ones wait for any
-    /// instance. `None` if its settings say something else about where requests wait.
+    /// instance. `None` if it has to see each request at once, to decide whether to reject it.
     pub fn request_slots(&self) -> Option<u32> {
-        let has_plain_queue = self.queue_capacity.is_none()
-            && self.server.discipline == Discipline::Fifo
-            && !self.server.is_fair
+        let rejects_nothing = self.queue_capacity.is_none()
+            && !matches!(self.server.discipline, Discipline::Codel(_))
             && self.admission.layers.is_empty()
             && self.admission.pacing.is_empty()
             && self.admission.degrade.is_none();
         let takes_any_instance =
             self.balancing.connections.is_none() && self.balancing.shard_size.is_none();
         let holds_workers = self.threading == Threading::Blocking;
-        (self.is_serverless() && has_plain_queue && takes_any_instance && holds_workers)
+        (self.is_serverless() && rejects_nothing && takes_any_instance && holds_workers)
             .then_some(self.workers)
     }
 }

@@ -70,7 +70,6 @@ pub(crate) struct WorkloadWindow {
     pub(crate) overdue: u64,
     /// The requests issued in this window that never end, or fail after the run and more slowly than any in it.
     pub(crate) unanswered: u64,
-
     /// Sums over replications of their [`QUANTILES`], in nanoseconds.
     pub(crate) quantiles: [u128; QUANTILES.len()],
     /// Sum of the squares of the 99 % quantiles, from which their interval is computed.
@@ -232,7 +231,6 @@ impl WorkloadWindow {
         self.issued += other.issued;
         self.ended = self.ended.plus(other.ended);
         self.unanswered += other.unanswered;
-
         self.late += other.late;
         self.overdue += other.overdue;
         for (a, b) in self.quantiles.iter_mut().zip(other.quantiles) {

@@ -4,7 +4,6 @@ use crate::StudyError;
 use crate::measure::metrics::Unit;
 use crate::measure::objectives::{Judgement, NOT_STEADY};
 use crate::measure::wanted::Wanted;
-
 use crate::trials::bench::Bench;
 use crate::trials::conditions::Conditions;
 use crate::trials::effort::Effort;

@@ -13,9 +13,9 @@ use policy::config::LayerConfig;
 
 /// The backlog of the push ÷ the largest of the run. In the calibration, 1.1 lets through loads at which a few runs in a
 /// thousand collapse, and 1.5 in every run gives a capacity that is 15 % too low.
-const PUSH: f64 = 1.25;
+const PUSH_FACTOR: f64 = 1.25;
 /// The largest backlog of a few runs is far from that of many, so the first run is pushed harder.
-const FIRST_PUSH: f64 = 1.75;
+const FIRST_PUSH_FACTOR: f64 = 1.75;
 /// Requests that share cores do not queue. Their number varies by up to so many standard deviations of a Poisson count.
 const SHARED_DEVIATIONS: f64 = 4.0;
 /// A run with a larger share of lost work has no ✓ that a collapse could take away, unless it has an error budget.
@@ -24,11 +24,11 @@ const MAX_LOST_WORK: f64 = 0.05;
 const WATCHED_SHARE: f64 = 0.25;
 const WATCHED_PAUSES: u64 = 20;
 /// A backlog that has grown to this many times its size after the pause will not drain.
-const RUNAWAY: f64 = 10.0;
+const RUNAWAY_GROWTH: f64 = 10.0;
 /// Fewer calls and tasks than these are no backlog.
 const MIN_BACKLOG: f64 = 10.0;
 /// One that has shrunk below this share of its peak is draining.
-const DRAINING: f64 = 0.75;
+const DRAINING_SHARE: f64 = 0.75;
 
 /// Pauses the services, and says whether the backlog stays. `None` if the watcher has stopped it.
 pub(super) fn collapses(
@@ -43,7 +43,11 @@ pub(super) fn collapses(
     }
     let (start, usual) = (world.now(), world.work_in_progress() as f64);
     let mut longest = Duration::ZERO;
-    let push = if replication == 0 { FIRST_PUSH } else { PUSH };
+    let push = if replication == 0 {
+        FIRST_PUSH_FACTOR
+    } else {
+        PUSH_FACTOR
+    };
     for (service, pause) in pauses(model, observed).into_iter().enumerate() {
         let pause = pause.mul_f64(push);
         world.pause(service, pause);
@@ -73,12 +77,12 @@ pub(super) fn collapses(
             EndReason::Finished if is_calm || listener.has_fault => return Some(false),
             EndReason::Finished => {}
         }
-        if backlog > RUNAWAY * pushed.get_or_insert(backlog).max(MIN_BACKLOG) {
+        if backlog > RUNAWAY_GROWTH * pushed.get_or_insert(backlog).max(MIN_BACKLOG) {
             return Some(true);
         }
         peak = backlog.max(peak);
     }
-    Some(backlog > (DRAINING * peak).max(MIN_BACKLOG))
+    Some(backlog > (DRAINING_SHARE * peak).max(MIN_BACKLOG))
 }
 
 /// Whether work can breed more work in this model, and a verdict depends on that.

@@ -2,6 +2,7 @@
 
 mod admission;
 mod assumptions;
+mod autoscale;
 mod breakers;
 mod calls;
 mod changes;

@@ -58,7 +58,7 @@ pub(super) fn summary(record: &RunRecord, most: usize, doc: &mut Document) {
             "Unanswered requests still wait after twice the run, and count as failed.".to_owned(), ),
         only_if(
             columns.iter().any(|(_, key)| *key == "unsent"),
-            "Unsent requests are those that users missed while they waited in vain. They count as failed.".to_owned(),
+            "Unsent requests are those that users would have sent while they waited for one that failed. They count as failed, too.".to_owned(),
         ),
         only_if(
             record.replications > 1,
@@ -114,7 +114,10 @@ pub(super) fn write(record: &RunRecord, doc: &mut Document) {
             if let (Some(text), n @ 1..) = (in_flight.last_mut(), w.count("unanswered")) {
                 *text += &format!(", of which {} count as failed", count(n));
             }
-            let unsent = counts(w, &[("not sent by users who waited in vain", "unsent")]);
+            let unsent = counts(
+                w,
+                &[("not sent while users waited for one that failed", "unsent")],
+            );
             failures(w)
                 .into_iter()
                 .chain(in_flight)

@@ -10,7 +10,6 @@ use super::counters::succeeded;
 use super::exposure::{Exposure, Hit};
 use super::figures::ModelParts;
 use super::figures::queue::QueueTotals;
-
 use super::recovery::{Health, LATEST_END, Subject};
 use super::schedule::Schedule;
 use super::windows::{QUANTILES, Windows, WorkloadWindow};

@@ -7,7 +7,6 @@ use super::{ComponentKind, Table};
 use crate::measure::key::Figure;
 use crate::measure::metrics::Better::{Less, More, Neither};
 use crate::measure::metrics::Unit::Ratio;
-
 use crate::record::Value;
 use clock::Instant;
 use cluster::{OrderState, PlacedOrder};

@@ -4,7 +4,6 @@ use super::times::{Statistic, Times};
 use super::{ComponentKind, Table};
 use crate::measure::metrics::Better::{Less, Neither};
 use crate::measure::metrics::Unit::Ratio;
-
 use clock::Duration;
 use stats::Histogram;
 

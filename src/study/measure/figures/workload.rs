@@ -107,7 +107,7 @@ pub(super) fn kind() -> ComponentKind {
     t.sum("unanswered", Less, |w| w.fates.unanswered)
         .help("Requests that had not ended at twice `run.duration`; they count as failed");
     t.sum("unsent", Less, |w| w.fates.unsent.failed)
-        .help("Requests that users would have sent while they waited in vain; they count as failed")
+        .help("Requests that users would have sent while they waited for one that failed; they count as failed")
         .only("with `closed`", is_closed);
     t.failures("failed", |w| &w.fates.requests.ended)
         .help("Requests that failed, by kind; kinds that did not occur are absent");

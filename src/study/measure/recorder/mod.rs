@@ -38,7 +38,6 @@ use crate::measure::lost_work::request_limit;
 use crate::measure::observed::{Observed, Pooled};
 use crate::measure::schedule::Schedule;
 use crate::measure::sections::Sections;
-
 use crate::measure::windows::{Windowed, Windows, busiest};
 use checks::Checks;
 use clock::{Duration, Instant};
@@ -83,7 +82,6 @@ pub(crate) struct Recorder<'a> {
     late_ns: Vec<u64>,
     /// By workload: the time after which a request is lost work.
     overdue_after: Vec<Duration>,
-
     /// By workload: whether its requests are sessions. Their number is no backlog, and their length no waiting time.
     has_sessions: Vec<bool>,
     /// By workload: its requests in flight.
@@ -238,7 +236,6 @@ impl<'a> Recorder<'a> {
             latencies: vec![Histogram::default(); workloads],
             late_ns: vec![u64::MAX; workloads],
             overdue_after: vec![Duration::MAX; workloads],
-
             has_sessions: vec![false; workloads],
             growth: vec![Growth::default(); workloads],
             next_reading: (0, schedule.warmup_end),

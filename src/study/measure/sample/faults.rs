@@ -8,7 +8,7 @@ use crate::measure::observed::Observed;
 use model::{Model, Occurrence, ServiceId, Step};
 
 /// What did not happen in some episodes may still happen in this many of them (the rule of three).
-pub(super) const UNSEEN: f64 = 3.0;
+pub(super) const MAX_UNSEEN_EPISODES: f64 = 3.0;
 
 /// A fault that struck less often than this has not shown what it can do.
 pub(crate) const ENOUGH_STRIKES: u64 = 10;
@@ -174,7 +174,8 @@ impl CrashSteps {
             return 0.0;
         }
         // Not every request of the service may come to the step.
-        let expected = (self.ratio * self.arrived as f64).min(self.restarts as f64 + UNSEEN);
+        let expected =
+            (self.ratio * self.arrived as f64).min(self.restarts as f64 + MAX_UNSEEN_EPISODES);
         (AFTERMATH * expected - self.restarts as f64).max(0.0) * self.startup_s
     }
 }

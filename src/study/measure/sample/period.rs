@@ -36,7 +36,6 @@ pub(crate) struct Phases {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
 struct Requests {
     ended: u64,
-
     unanswered: u64,
     succeeded: u64,
     degraded: u64,

@@ -1,6 +1,6 @@
 //! What the replications of a model add up to. These are whole numbers, so their order does not matter.
 
-use super::faults::{CrashSteps, Recurring, UNSEEN, unseen_share};
+use super::faults::{CrashSteps, MAX_UNSEEN_EPISODES, Recurring, unseen_share};
 use super::heavy_tails::HeavyTails;
 use super::spells::{Bursts, spell};
 use super::{Phases, Spread, latency_ceiling};
@@ -238,7 +238,8 @@ impl Tally {
     /// crashes, bursts of arrivals, collapses, and the spells of a workload.
     pub(super) fn unseen_share(&self, of: Option<Timed>) -> f64 {
         let restarts: f64 = self.crash_steps.iter().map(CrashSteps::unseen_s).sum();
-        let spells = (UNSEEN * self.spell(of) + restarts) / (self.measured.max(1) as f64 / 1e9);
+        let spells =
+            (MAX_UNSEEN_EPISODES * self.spell(of) + restarts) / (self.measured.max(1) as f64 / 1e9);
         self.unseen_share
             + self.collapse_share()
             + spells
@@ -249,7 +250,7 @@ impl Tally {
     /// could tip is one trial, and a collapse takes half of a run on average.
     pub(crate) fn collapse_share(&self) -> f64 {
         let replications = f64::from(self.replications.max(1));
-        f64::from(self.collapses) / replications * UNSEEN / replications / 2.0
+        f64::from(self.collapses) / replications * MAX_UNSEEN_EPISODES / replications / 2.0
     }
 
     /// The share of the latencies that is missing, because users did not send the requests that would have been slow.

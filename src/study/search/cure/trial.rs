@@ -331,7 +331,8 @@ impl<'a> Trial<'a> {
         let mut price = self.hardware(change, outcome).price;
         let Scaling { instances, nodes } = Scaling::between(&today.variant, variant);
         if instances > 0.0 || nodes.round() as u32 > price.nodes {
-            price.instances += instances.round().max(instances.min(1.0).ceil()) as u32;
+            // Any share of a further instance is shown as a price.
+            price.instances += (instances.round() as u32).max((instances > 0.0).into());
             (price.nodes, price.cost) = (price.nodes.max(nodes.round() as u32), None);
         }
         let [before, after] = [&today.variant, variant].map(Cascade::of);

@@ -10,7 +10,6 @@ use crate::measure::objectives::{ObjectiveVerdict, Verdict};
 pub(super) struct Cell<'a> {
     pub(super) condition: usize,
     pub(super) slos: &'a [ObjectiveVerdict],
-
     pub(super) keys: &'a [(usize, MetricKey<'a>)],
     /// The values of the runs for the position of a key.
     pub(super) column: &'a dyn Fn(usize) -> Vec<Option<f64>>,
