@@ -59,10 +59,8 @@ impl Pipeline {
         detached[own + 1..end].swap_with_slice(&mut call[own + 1..end]);
         let slots = own..end - 1;
         for slot in slots.clone() {
-            if let Some(at) = self.position_of(slot as TimerId)
-                && let Layer::Bulkhead(bulkhead) = &mut self.layers[at]
-            {
-                bulkhead.rename(&detached[slot + 1], token);
+            if let Some(at) = self.position_of(slot as TimerId) {
+                self.layers[at].rename(&detached[slot + 1], token);
             }
         }
         slots

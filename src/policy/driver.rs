@@ -130,7 +130,7 @@ pub enum Action {
     CancelTimer(TimerId),
     /// Abandon the attempt: its answer must not reach the pipeline any more.
     Cancel(Attempt),
-    /// Another call of this pipeline, waiting in a bulkhead, may go on: call
+    /// Another call of this pipeline, waiting in a bulkhead or a breaker, may go on: call
     /// [`crate::Pipeline::on_wake`] for it, after these actions are done.
     Wake(Token),
     /// The call has ended. This is its last action; the pipeline must not be called for it again.

@@ -136,14 +136,14 @@ impl Pipeline {
                 }
                 _ => {}
             },
-            CallEvent::Wake if let Some(at) = self.outside(call).wake(out) => {
-                self.walk_outside(now, token, call, Step::Down(at + 1), env, out);
+            CallEvent::Wake if let Some(step) = self.outside(call).wake(out) => {
+                self.walk_outside(now, token, call, step, env, out);
             }
             // One wake-up can be for several copies: all that were admitted continue.
             CallEvent::Wake => {
                 for copy in self.live(call) {
-                    if let Some(at) = self.inside(call, copy).wake(out) {
-                        self.walk_inside(now, token, call, copy, Step::Down(at + 1), env, out);
+                    if let Some(step) = self.inside(call, copy).wake(out) {
+                        self.walk_inside(now, token, call, copy, step, env, out);
                     }
                 }
             }

@@ -72,6 +72,15 @@ pub(crate) enum Fired {
     GiveUp(Outcome),
 }
 
+/// How a call goes on that another one has woken.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Woken {
+    /// At the next layer.
+    Admitted,
+    /// At the layer in which it has waited, as if it had just arrived.
+    AsksAgain,
+}
+
 impl Layer {
     pub(crate) fn new(config: &LayerConfig, instances: u32) -> Self {
         match config {
@@ -124,7 +133,7 @@ impl Layer {
         match self {
             Self::Fallback(_) => Descend::Pass,
             Self::Retry(layer) => layer.admit(id, now, root, frame, env, out),
-            Self::CircuitBreaker(layer) => layer.admit(now, root, frame, env),
+            Self::CircuitBreaker(layer) => layer.admit(now, token, root, frame, env),
             Self::RateLimit(layer) => layer.admit(id, now, root, frame, env, out),
             Self::Bulkhead(layer) => layer.admit(id, now, token, root, frame, env, out),
             Self::ConcurrencyLimit(layer) => layer.admit(now, root, frame, env),
@@ -160,10 +169,15 @@ impl Layer {
             }
             Self::Retry(layer) => layer.record(id, now, outcome, root, frame, env, out),
             Self::CircuitBreaker(layer) => {
+                let index = frame.index;
                 layer.record(now, outcome, root.is_refused(), frame);
+                layer.wake_waiting(index, out);
                 Ascend::Pass(outcome)
             }
-            Self::RateLimit(_) => Ascend::Pass(outcome),
+            Self::RateLimit(layer) => {
+                layer.record(now, root.is_refused(), frame, env);
+                Ascend::Pass(outcome)
+            }
             Self::Bulkhead(layer) => {
                 layer.release(id, Some(outcome), frame, out);
                 Ascend::Pass(outcome)
@@ -211,11 +225,26 @@ impl Layer {
         !matches!(self, Self::Retry(_))
     }
 
-    /// Whether the call waited here and may now go on inwards.
-    pub(crate) fn wake(&mut self, id: TimerId, frame: &mut Frame, out: &mut impl Sink) -> bool {
+    /// How the call goes on, if it has waited here and may now do so.
+    pub(crate) fn wake(
+        &mut self,
+        id: TimerId,
+        frame: &mut Frame,
+        out: &mut impl Sink,
+    ) -> Option<Woken> {
         match self {
-            Self::Bulkhead(layer) => layer.wake(id, frame, out),
-            _ => false,
+            Self::Bulkhead(layer) => layer.wake(id, frame, out).then_some(Woken::Admitted),
+            Self::CircuitBreaker(layer) => layer.wake(frame).then_some(Woken::AsksAgain),
+            _ => None,
+        }
+    }
+
+    /// A call that may be waiting here has another token from now on.
+    pub(crate) fn rename(&mut self, frame: &Frame, token: Token) {
+        match self {
+            Self::Bulkhead(layer) => layer.rename(frame, token),
+            Self::CircuitBreaker(layer) => layer.rename(frame, token),
+            _ => {}
         }
     }
 
@@ -230,7 +259,7 @@ impl Layer {
         match self {
             Self::Fallback(_) => {}
             Self::Retry(layer) => layer.release(id, frame, out),
-            Self::CircuitBreaker(layer) => layer.release(now, frame),
+            Self::CircuitBreaker(layer) => layer.release(now, frame, out),
             Self::RateLimit(layer) => layer.release(id, frame, out),
             Self::Bulkhead(layer) => layer.release(id, None, frame, out),
             Self::ConcurrencyLimit(layer) => layer.release(frame),

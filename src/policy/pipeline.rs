@@ -160,6 +160,12 @@ impl Pipeline {
         sum
     }
 
+    /// Whether a half-open breaker makes calls wait for its probes, as that of cockatiel does.
+    pub fn holds_calls_for_probes(&self) -> bool {
+        let mut layers = self.layers[self.breakers.clone()].iter();
+        layers.any(|layer| matches!(layer, Layer::CircuitBreaker(it) if it.holds_calls()))
+    }
+
     /// The calls in its bulkheads, and how often calls have waited or were refused there; `None` without a
     /// bulkhead. Costs a few additions per layer.
     #[inline]
@@ -297,7 +303,7 @@ impl Pipeline {
                 }
                 step
             }
-            CallEvent::Wake if let Some(at) = path.wake(out) => Step::Down(at + 1),
+            CallEvent::Wake if let Some(step) = path.wake(out) => step,
             CallEvent::Abandon => return path.give_up(now, 0, out),
             // The call no longer waits for it.
             _ => return,

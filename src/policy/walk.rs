@@ -2,7 +2,7 @@
 
 use crate::driver::{Action, Env, Sink, TimerId, Token};
 use crate::frame::{Frame, Root};
-use crate::layer::{Ascend, Descend, Fired, Layer};
+use crate::layer::{Ascend, Descend, Fired, Layer, Woken};
 use crate::outcome::Outcome;
 use clock::Instant;
 
@@ -168,13 +168,16 @@ impl Path<'_> {
         }
     }
 
-    /// The layer in which the call was waiting, if it can now continue.
+    /// Where a call that was waiting continues, if it now can.
     #[inline(always)]
-    pub(crate) fn wake(&mut self, out: &mut impl Sink) -> Option<usize> {
+    pub(crate) fn wake(&mut self, out: &mut impl Sink) -> Option<Step> {
         let mut layers = self.layers.iter_mut().zip(&mut *self.frames).enumerate();
         layers.find_map(|(at, (layer, frame))| {
             let id = (self.first + at) as TimerId;
-            layer.wake(id, frame, out).then_some(at)
+            layer.wake(id, frame, out).map(|woken| match woken {
+                Woken::Admitted => Step::Down(at + 1),
+                Woken::AsksAgain => Step::Down(at),
+            })
         })
     }
 

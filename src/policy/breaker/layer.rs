@@ -1,9 +1,10 @@
 //! The breakers of a pipeline's layer, one for all or one for each target instance, and how many of
 //! them are open.
 
+use super::waiting::WaitingCalls;
 use super::{BreakerState, CircuitBreaker, Permit};
-use crate::config::BreakerConfig;
-use crate::driver::Env;
+use crate::config::{BreakerConfig, BreakerLibrary};
+use crate::driver::{Env, Sink, Token};
 use crate::frame::{Frame, Root};
 use crate::layer::Descend;
 use crate::outcome::Outcome;
@@ -16,6 +17,8 @@ pub(crate) struct BreakerLayer {
     breakers: Scoped<CircuitBreaker>,
     open: u32,
     half_open: u32,
+    /// Only where calls wait for the probes, and are not refused.
+    waiting: Option<Box<WaitingCalls>>,
 }
 
 impl BreakerLayer {
@@ -25,6 +28,7 @@ impl BreakerLayer {
             breakers,
             open: 0,
             half_open: 0,
+            waiting: (config.library == Some(BreakerLibrary::Cockatiel)).then(Box::default),
         }
     }
 
@@ -61,12 +65,14 @@ impl BreakerLayer {
         count(BreakerState::Open) == self.open as usize
             && count(BreakerState::HalfOpen) == self.half_open as usize
             && self.breakers.iter().all(CircuitBreaker::is_idle)
+            && self.waiting.as_deref().is_none_or(WaitingCalls::is_empty)
     }
 
     #[inline(always)]
     pub(crate) fn admit(
         &mut self,
         now: Instant,
+        token: Token,
         root: &mut Root<'_>,
         frame: &mut Frame,
         env: &mut impl Env,
@@ -74,7 +80,47 @@ impl BreakerLayer {
         let Some(index) = self.breakers.select(root, env) else {
             return Descend::Pass;
         };
-        self.admit_at(index, now, frame)
+        let decision = self.admit_at(index, now, frame);
+        if decision == Descend::Refuse
+            && let Some(waiting) = &mut self.waiting
+            && self.breakers.get(index).awaits_probes()
+        {
+            *frame = waiting.join(index, token);
+            return Descend::Wait;
+        }
+        decision
+    }
+
+    /// Whether a breaker is half-open at which calls wait for the probes.
+    pub(crate) fn holds_calls(&self) -> bool {
+        self.waiting.is_some() && self.half_open > 0
+    }
+
+    /// Whether the call has waited here, and is now to ask again.
+    pub(crate) fn wake(&self, frame: &mut Frame) -> bool {
+        let is_woken = self.waiting.as_ref().is_some_and(|it| it.is_woken(frame));
+        if is_woken {
+            *frame = Frame::default();
+        }
+        is_woken
+    }
+
+    /// A call that may be waiting has another token from now on.
+    pub(crate) fn rename(&mut self, frame: &Frame, token: Token) {
+        if let Some(waiting) = &mut self.waiting {
+            waiting.rename(frame, token);
+        }
+    }
+
+    /// A call has left the breaker with this index. Wakes those that wait there, unless the probes have yet to decide.
+    #[inline]
+    pub(crate) fn wake_waiting(&mut self, index: u32, out: &mut impl Sink) {
+        if let Some(waiting) = &mut self.waiting
+            && !waiting.is_empty()
+            && !self.breakers.get(index).awaits_probes()
+        {
+            waiting.wake_all(index, out);
+        }
     }
 
     /// Admits a call if the only breaker is closed, and has been since the last event.
@@ -120,9 +166,13 @@ impl BreakerLayer {
         }
     }
 
-    pub(crate) fn release(&mut self, now: Instant, frame: &mut Frame) {
+    pub(crate) fn release(&mut self, now: Instant, frame: &mut Frame, out: &mut impl Sink) {
+        if let Some(waiting) = &mut self.waiting {
+            waiting.leave(frame);
+        }
         if let Some((index, permit)) = take(frame) {
             self.watch(index, |breaker| breaker.release(now, permit));
+            self.wake_waiting(index, out);
         }
     }
 

@@ -2,6 +2,7 @@
 //!
 //! Hystrix allows one trial call in each `open_for`, even while the last one hangs. It opens with the first call after a
 //! bad snapshot, and its snapshots count from its last closing. In gobreaker, the first failed trial call opens it again.
+//! cockatiel lets other calls [wait](super::waiting) for its trial calls.
 //!
 //! A race in Hystrix can put the success that closes the breaker into a bucket of its own. That is not modelled.
 
@@ -152,6 +153,11 @@ impl CircuitBreaker {
                 }
             }
             State::HalfOpen { .. } if failed && needs_all_probes => self.reopen(now),
+            // In cockatiel, only the success of a trial call closes it.
+            State::HalfOpen { .. }
+                if !is_bad
+                    && permit.epoch != self.epoch
+                    && self.config.library == Some(BreakerLibrary::Cockatiel) => {}
             // Any success closes Hystrix, also that of a call from before it opened.
             State::Open { .. } | State::HalfOpen { .. }
                 if !is_bad && self.config.library == Some(BreakerLibrary::Hystrix) =>

@@ -8,6 +8,7 @@
 mod layer;
 mod libraries;
 mod transitions;
+mod waiting;
 
 use crate::config::{BreakerConfig, Judged, Late, Released};
 use crate::outcome::{Outcome, OutcomeSet};
@@ -204,6 +205,11 @@ impl CircuitBreaker {
             State::Closed if self.is_tripped => BreakerState::Open,
             _ => self.last_state(),
         }
+    }
+
+    /// Whether it is half-open, and has admitted all of its probes.
+    fn awaits_probes(&self) -> bool {
+        matches!(self.state, State::HalfOpen { admitted, .. } if admitted >= self.probes.into())
     }
 
     /// The state after the last call of a method.

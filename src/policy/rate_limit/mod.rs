@@ -203,6 +203,14 @@ impl RateLimiter {
         });
     }
 
+    /// Takes back the count of a call that has just passed Sentinel's flow rule.
+    fn forget_pass(&mut self, key: u64, now: Instant) {
+        let lane = self.lane(key);
+        if let Lanes::FlowRule(pages) = &mut self.lanes {
+            pages.get(lane, self.keys).1.state.forget_pass(now);
+        }
+    }
+
     /// The key of one of the few customers that have no key of their own. It shares its state with no other key, unless all do.
     pub const fn unshared_key(customer: u16) -> u64 {
         !(customer as u64)

@@ -39,6 +39,14 @@ pub(super) struct Traffic {
 }
 
 impl Traffic {
+    /// Another rule has refused a call that this one has just counted. A paced call has still used its slot.
+    pub(super) fn forget_pass(&mut self, now: Instant) {
+        let bucket = now.as_nanos() / BUCKET;
+        if let Some((_, count)) = self.passes.iter_mut().find(|(at, _)| *at == bucket) {
+            *count = count.saturating_sub(1);
+        }
+    }
+
     /// The calls that pass in the two buckets before this one.
     fn passes_before(&self, bucket: u64) -> f64 {
         let within = bucket.saturating_sub(2)..bucket;

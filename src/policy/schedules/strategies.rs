@@ -256,6 +256,7 @@ impl Choices {
             half_open_minimum: self.maybe(|c| c.int(1..5)),
             late: self.one(&[Late::Counts, Late::Ignored]),
             released: self.one(&[Released::GivesBack, Released::Succeeds, Released::Reopens]),
+            library: self.one(&[None, None, Some(BreakerLibrary::Cockatiel)]),
             ..BreakerConfig::default()
         }
     }

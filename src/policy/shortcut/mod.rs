@@ -10,8 +10,8 @@ mod turn;
 pub use turn::Turn;
 
 use crate::config::{
-    BreakerConfig, Depositors, FallbackConfig, LayerConfig, Resends, RetryBudget, RetryConfig,
-    RetryLibrary, Scope, Span, TimeoutConfig, TimeoutKind,
+    BreakerConfig, BreakerLibrary, Depositors, FallbackConfig, LayerConfig, Resends, RetryBudget,
+    RetryConfig, RetryLibrary, Scope, Span, TimeoutConfig, TimeoutKind,
 };
 use crate::driver::TimerId;
 use crate::frame::{Frame, Root};
@@ -97,9 +97,9 @@ fn is_plain_breaker(config: &BreakerConfig) -> bool {
         automatic_half_open: _,
         max_half_open: _,
         closes_after_max_half_open: _,
-        library: _,
+        library,
     } = config;
-    *scope == Scope::Service
+    *scope == Scope::Service && *library != Some(BreakerLibrary::Cockatiel)
 }
 
 impl Shortcut {

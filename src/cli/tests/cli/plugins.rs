@@ -298,10 +298,11 @@ fn the_example_plugins_give_the_counts_of_their_presets() {
 #[test]
 #[ignore = "needs Node.js; .ci/plugins runs it"]
 fn the_cockatiel_plugin_gives_the_counts_of_its_presets() {
+    // The keys of the preset without its rules, because a plugin cannot make a call wait for another one.
     assert_same_counts(
         "cockatiel",
         1,
-        "{circuit_breaker: {preset: cockatiel}}",
+        "{circuit_breaker: {window: {consecutive: 5}, minimum_calls: 1, open_for: 10s, half_open_calls: 1, end_of_open: at}}",
         "circuitBreaker: {halfOpenAfter: 10s, breaker: {ConsecutiveBreaker: 5}}",
     );
     // Without jitter, because a plugin draws a seed for every request, and the preset only for a retry.

@@ -213,6 +213,12 @@ impl CauseTracker {
         if before != ChainId::EMPTY {
             return self.chains.push(Link::BackingOff { edge }, before);
         }
+        if channel.pipeline.holds_calls_for_probes() {
+            let layer = "circuit_breaker";
+            let trial = self.sample_channel(core, id, queues);
+            let link = Link::Refused { edge, layer };
+            return self.chains.push_with(link, Some(Detail::TrialCalls), trial);
+        }
         let work = if channel.has_bulkheads || channel.pipeline.concurrency_limit().is_some() {
             self.sample_channel(core, id, queues)
         } else {

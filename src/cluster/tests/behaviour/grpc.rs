@@ -39,6 +39,21 @@ fn a_killed_host_gets_no_requests() {
     }
 }
 
+/// A request that crosses a `GOAWAY` is served, or retried transparently (gRFC A6), so it never fails.
+#[test]
+fn a_graceful_stop_fails_no_request_that_is_on_its_way() {
+    let model = "
+network: {within_zone: {latency: 5ms}}
+services:
+  s: {instances: 2, workers: 99, balancer: {round_robin: {}, preset: grpc}, endpoints: {e: [compute: 1ms]}}
+workloads: {w: {target: s.e, arrivals: {deterministic: {rate: 2000/s}}}}
+faults: [{at: 500ms, stop: {instance: s-1}}]
+";
+    assert_eq!(failures(&run_for("1s", model)), [0.0; 0]);
+    let without_grpc = model.replace(", preset: grpc", "");
+    assert!(!failures(&run_for("1s", &without_grpc)).is_empty());
+}
+
 #[test]
 fn a_host_that_is_back_is_used_only_after_the_backoff() {
     let outage = |lasts| {

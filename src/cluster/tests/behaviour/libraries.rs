@@ -1,7 +1,7 @@
 //! The settings of Java and Go libraries in whole models. `model/tests/originals.rs` compares single decisions with the libraries.
 
 use crate::log::{Log, run_for};
-use policy::Outcome::Rejected;
+use policy::Outcome::{Error, Rejected, Success, Timeout};
 
 const EDGE: &str = "users->api.get";
 
@@ -134,4 +134,93 @@ fn a_throttle_counts_the_failures_that_it_lists() {
     };
     assert_eq!(share(""), 0.0);
     assert!(share(", failure_on: [error, timeout]") > 0.9);
+}
+
+/// Calls take 100 ms, and fail until the fault ends. The first five open the breaker at 100 ms, so the call at 11 s is the trial.
+fn after_an_open_cockatiel(policy: &str, fault: &str) -> Vec<(f64, f64, policy::Outcome)> {
+    let text = format!(
+        "
+policies: {{p: [{policy}]}}
+services:
+  api: {{workers: 1000, endpoints: {{get: [{{wait: 100ms}}, {{call: db.get}}]}}}}
+  db: {{workers: 1000, endpoints: {{get: []}}}}
+workloads: {{users: {{target: api.get, policy: p, AT(0 0 0 0 0 11000 11020 11040)}}}}
+faults: [{{at: 0s, for: {fault}, errors: {{service: db, ratio: 100%}}}}]"
+    );
+    let mut calls = run_for("20s", &text).calls(EDGE).split_off(5);
+    calls.sort_by(|a, b| a.0.total_cmp(&b.0));
+    calls
+}
+
+#[test]
+fn calls_wait_for_the_trial_call_of_cockatiel() {
+    let breaker = "{circuit_breaker: {preset: cockatiel}}";
+    let hedged = format!("{{hedge: {{delay: 5s, hedge_on: []}}}}, {breaker}");
+    for policy in [breaker, &hedged, &format!("{breaker}, {{timeout: 1s}}")] {
+        assert_eq!(
+            after_an_open_cockatiel(policy, "1s"),
+            [
+                (11000.0, 11100.0, Success),
+                (11020.0, 11200.0, Success),
+                (11040.0, 11200.0, Success)
+            ],
+            "{policy}"
+        );
+        assert_eq!(
+            after_an_open_cockatiel(policy, "15s"),
+            [
+                (11000.0, 11100.0, Error),
+                (11020.0, 11100.0, Rejected),
+                (11040.0, 11100.0, Rejected)
+            ],
+            "{policy}"
+        );
+    }
+}
+
+/// Five failures open the breaker at once. The trial call at 11 s takes 3 s, and the timeout gives it up after one.
+#[test]
+fn a_timeout_ends_the_wait_for_a_trial_call() {
+    // A cancelled trial call leaves its place to the next call. One that goes on closes the breaker at 14 s.
+    for (cancels, sent) in [(true, [11000.0, 12000.0]), (false, [11000.0, 14000.0])] {
+        let text = format!(
+            "
+policies: {{p: [{{timeout: 1s, cancels: {cancels}}}, {{circuit_breaker: {{preset: cockatiel}}}}]}}
+services: {{api: {{workers: 1000, endpoints: {{get: [{{wait: 3s}}]}}}}}}
+workloads: {{users: {{target: api.get, policy: p, AT(0 0 0 0 0 11000 11500)}}}}
+faults: [{{at: 0s, for: 1s, crash: {{service: api}}}}]"
+        );
+        let log = run_for("20s", &text);
+        assert_eq!(log.arrived("api"), sent);
+        assert_eq!(
+            log.calls(EDGE)[5..],
+            [(11000.0, 12000.0, Timeout), (11500.0, 12500.0, Timeout)]
+        );
+    }
+}
+
+/// The rule for threads rejects the second and the third call. They leave the flow rule's second place to the call at 200 ms.
+#[test]
+fn a_flow_rule_of_sentinel_counts_only_calls_that_pass_all_rules() {
+    let rules =
+        "{rate_limit: {preset: alibaba_sentinel, rate: 2/s}}, {bulkhead: {max_concurrent: 1}}";
+    let log = users("1s", rules, "wait: 100ms", "AT(0 10 20 200 400)");
+    assert_eq!(log.arrived("api"), [0.0, 200.0]);
+}
+
+/// Hystrix lets ten fallbacks run at once, which the manual writes as a bulkhead.
+#[test]
+fn a_bulkhead_limits_the_calls_of_fallbacks() {
+    let log = run_for(
+        "10s",
+        "
+policies:
+  p: [{fallback: {call: spare.get, policy: fallbacks}}, {preset: hystrix}]
+  fallbacks: [{bulkhead: {max_concurrent: 10}}]
+services:
+  api: {workers: 100, endpoints: {get: [{fail: 100%}]}}
+  spare: {workers: 100, endpoints: {get: [{wait: 100ms}]}}
+workloads: {users: {target: api.get, policy: p, batch: {size: 15}}}",
+    );
+    assert_eq!(log.arrived("spare").len(), 10);
 }

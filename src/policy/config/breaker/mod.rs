@@ -104,6 +104,8 @@ pub enum BreakerLibrary {
     AlibabaSentinel,
     /// gobreaker 2.4.
     Gobreaker,
+    /// cockatiel 4.0. In a pipeline, calls wait while its probes are in flight.
+    Cockatiel,
 }
 
 /// Whether the instant at which `open_for` ends still counts as open, or already as half-open.

@@ -100,8 +100,7 @@ impl BreakerConfig {
     }
 
     /// cockatiel as in its documentation, since it has no defaults: five failures in a row, 10 s open, then one
-    /// probe (`ConsecutiveBreaker.ts`, `CircuitBreakerPolicy.ts`). While the probe is in flight, other calls
-    /// wait there, and are refused here.
+    /// probe (`ConsecutiveBreaker.ts`, `CircuitBreakerPolicy.ts`). Other calls wait for the probe.
     pub fn cockatiel() -> Self {
         Self {
             window: Window::Consecutive(5),
@@ -109,6 +108,7 @@ impl BreakerConfig {
             open_for: Duration::from_secs(10),
             half_open_calls: 1,
             end_of_open: EndOfOpen::At,
+            library: Some(BreakerLibrary::Cockatiel),
             ..Self::default()
         }
     }

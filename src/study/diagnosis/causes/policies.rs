@@ -27,7 +27,7 @@ pub(super) const RULES: &[Rule] = &[
     Rule::new(
         M::TrialCalls,
         K::Limit,
-        "the half-open circuit breaker of {caller} rejects calls to {target}",
+        "the half-open circuit breaker of {caller} lets no more calls through to {target}",
     )
     .told(after_the_fault)
     .rows(rows::BREAKER),
