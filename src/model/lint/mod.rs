@@ -58,10 +58,15 @@ use warnings::Warnings;
 
 /// The warnings about a model, in the order of the file.
 pub fn lint(loaded: &Loaded) -> Vec<Diagnostic> {
-    let graph = Graph::new(&loaded.model);
-    let mut found = of_graph(loaded, &graph);
+    Graph::apply(&loaded.model, |graph| {
+        with_empty_and_full_caches(loaded, graph)
+    })
+}
+
+fn with_empty_and_full_caches(loaded: &Loaded, graph: &Graph<'_>) -> Vec<Diagnostic> {
+    let mut found = of_graph(loaded, graph);
     if graph.has_cache {
-        let always = of_graph(loaded, &Graph::with_hits(&loaded.model, 1.0));
+        let always = of_graph(loaded, &Graph::with_hits(graph.model, 1.0));
         for it in &mut found {
             if !(always.iter()).any(|other| other.key == it.key && other.message == it.message) {
                 it.message.insert_str(0, "while caches are empty: ");
@@ -73,11 +78,13 @@ pub fn lint(loaded: &Loaded) -> Vec<Diagnostic> {
 
 /// The names of the services that no request of a workload can reach.
 pub(crate) fn unreached_services(model: &Model) -> Vec<String> {
-    let graph = Graph::new(model);
-    let reached = graph.reached(&|_| true);
-    let services = model.services.iter().enumerate();
-    let unreached = services.filter(|(id, _)| !reached[graph.endpoints_of(*id)].contains(&true));
-    unreached.map(|(_, service)| service.name.clone()).collect()
+    Graph::apply(model, |graph| {
+        let reached = graph.reached(&|_| true);
+        let services = model.services.iter().enumerate();
+        let unreached =
+            services.filter(|(id, _)| !reached[graph.endpoints_of(*id)].contains(&true));
+        unreached.map(|(_, service)| service.name.clone()).collect()
+    })
 }
 
 /// A warning of a model in some of its scenarios. It points at the first of them, and `check --strict` lets it pass.
@@ -156,7 +163,7 @@ fn of_graph(loaded: &Loaded, graph: &Graph<'_>) -> Vec<Diagnostic> {
 /// that differ from their software in this run. So are those of a run that hardly ends.
 pub fn lint_for_runs(loaded: &Loaded) -> Vec<Diagnostic> {
     let mut warnings = Warnings::new(&loaded.sources);
-    without_effect(&Graph::new(&loaded.model), &mut warnings);
+    Graph::apply(&loaded.model, |graph| without_effect(graph, &mut warnings));
     warnings.sorted()
 }
 

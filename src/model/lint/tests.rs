@@ -35,7 +35,7 @@ fn answer(steps: &str) -> (f64, f64, f64) {
     let model = endpoints(&format!(
         "e: [{steps}], bad: [{{fail: 50%}}], slow: [{{compute: 5ms}}]"
     ));
-    let graph = Graph::new(&model);
+    let graph = Graph::with_hits(&model, 0.0);
     let answer = Answers::new(&graph).of[0];
     (answer.typical / 1e6, answer.least / 1e6, answer.ok)
 }
@@ -206,7 +206,7 @@ fn the_network_takes_at_least_its_shortest_link() {
     };
     let took = |links: &str| {
         let model = model(&text(links));
-        let graph = Graph::new(&model);
+        let graph = Graph::with_hits(&model, 0.0);
         let answers = Answers::new(&graph);
         // What the workload sees beyond the handler itself is always within a zone.
         close(answers.attempt[0].typical - answers.of[0].typical, 6e6);
@@ -233,7 +233,7 @@ fn the_network_takes_at_least_its_shortest_link() {
 
 /// The rates to the endpoints, in their order, and the utilization of the services.
 fn flow(model: &Model) -> (Vec<f64>, Vec<f64>) {
-    let graph = Graph::new(model);
+    let graph = Graph::with_hits(model, 0.0);
     let answers = Answers::new(&graph);
     let flow = Flow::new(&graph, &answers);
     (

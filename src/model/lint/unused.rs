@@ -45,7 +45,8 @@ pub(super) fn check(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     let cycles = graph.order.iter().rev().copied();
     for endpoint in roots.chain(cycles) {
         let target = graph.endpoints[endpoint].target;
-        if seen[endpoint] || infrastructure.contains(&target.service) {
+        if seen[endpoint] || !graph.is_written(endpoint) || infrastructure.contains(&target.service)
+        {
             continue;
         }
         graph.spread(vec![endpoint], &mut seen);

@@ -127,11 +127,12 @@ pub(super) enum Op {
 }
 
 impl<'m> Graph<'m> {
-    /// With empty caches.
-    pub(super) fn new(model: &'m Model) -> Self {
-        Self::with_hits(model, 0.0)
+    /// Applies rules to the graph of a model with empty caches. As in a run, a read at the owner of a store is a call.
+    pub(super) fn apply<T>(model: &Model, rules: impl FnOnce(&Graph<'_>) -> T) -> T {
+        rules(&Graph::with_hits(&model.with_reads_as_calls(), 0.0))
     }
 
+    /// The graph of a model whose reads have already become calls.
     pub(super) fn with_hits(model: &'m Model, hits: f64) -> Self {
         let mut first = Vec::with_capacity(model.services.len());
         let mut count = 0;
@@ -219,6 +220,12 @@ impl<'m> Graph<'m> {
     /// `service.endpoint`.
     pub(super) fn name(&self, endpoint: usize) -> String {
         self.model.target_name(self.endpoints[endpoint].target)
+    }
+
+    /// Whether the file has an endpoint. The others stand for reads of stores.
+    pub(super) fn is_written(&self, endpoint: usize) -> bool {
+        let target = self.endpoints[endpoint].target;
+        self.model.services[target.service].endpoints[target.endpoint].is_written()
     }
 
     /// `service.endpoint`, or the workload's name.

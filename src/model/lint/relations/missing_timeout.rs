@@ -141,10 +141,7 @@ pub(super) fn check(
                     layers.insert_str(0, &format!("bulkhead: {{max_concurrent: {permits}}}, "));
                 }
             }
-            let mut help = format!(
-                "give the calls from `{}` to `{callee}` a policy that ends in `[{layers}]`",
-                service.name
-            );
+            let mut help = advice(graph, calls, [&service.name, callee], &layers, timeout);
             if !others.is_empty() {
                 let names = Vec::from_iter(others.iter().map(|(name, ..)| format!("`{name}`")));
                 help += &format!("; its calls to {} need a timeout too", names.join(", "));
@@ -171,6 +168,34 @@ pub(super) fn check(
             })
         });
     conflicts.collect()
+}
+
+/// Says how to limit these calls. A `read` takes no policy, so its timeout is that of a `try`.
+fn advice(
+    graph: &Graph<'_>,
+    calls: &Calls,
+    [caller, callee]: [&str; 2],
+    layers: &str,
+    timeout_ns: f64,
+) -> String {
+    let targets = calls
+        .sites
+        .iter()
+        .map(|(site, _)| graph.sites[*site].target);
+    let reads = targets.filter(|it| !graph.is_written(*it)).count();
+    let mut parts = Vec::new();
+    if reads < calls.sites.len() {
+        parts.push(format!(
+            "give the calls from `{caller}` to `{callee}` a policy that ends in `[{layers}]`"
+        ));
+    }
+    if reads > 0 {
+        let timeout = format_ns(timeout_ns);
+        parts.push(format!(
+            "put each `read` from `{callee}` into a `try` with `timeout: {timeout}`"
+        ));
+    }
+    parts.join(", and ")
 }
 
 /// The calls among these steps for which all workers of a service may wait without a limit.

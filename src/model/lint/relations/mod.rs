@@ -66,9 +66,10 @@ impl Conflict {
 
 /// The conflicts between the settings of a model.
 pub fn conflicts(model: &Model) -> Vec<Conflict> {
-    let graph = Graph::new(model);
-    let answers = Answers::new(&graph);
-    check(&graph, &answers, &Flow::new(&graph, &answers))
+    Graph::apply(model, |graph| {
+        let answers = Answers::new(graph);
+        check(graph, &answers, &Flow::new(graph, &answers))
+    })
 }
 
 /// Those about the connections of pools, which are found without following any call.

@@ -2,6 +2,7 @@
 
 mod advice;
 mod generated;
+mod reads;
 
 use std::path::Path;
 use stormglass_model::{Diagnostic, Files, Set, lint, load, read};
