@@ -19,6 +19,7 @@ const FONT_RESERVE: f64 = 1.06;
 const LINE_HEIGHT: f64 = 11.0;
 const MARGIN: f64 = 3.0;
 const TICK_LENGTH: f64 = 2.5;
+const TICK_COUNT: f64 = 6.0;
 const MARKER_RADIUS: f64 = 2.0;
 /// The length of the sample of a line in the legend.
 const SAMPLE_LENGTH: f64 = 20.0;
@@ -63,13 +64,12 @@ struct Scale<'a> {
 
 impl<'a> Scale<'a> {
     fn of_numbers(axis: &'a Axis) -> Self {
-        let (ticks, unit) = axis.bare_ticks(6.0);
-        let name = match unit {
-            // A label of the user may have the unit already.
-            unit if unit.is_empty() || axis.name.ends_with(&format!("({unit})")) => {
-                axis.name.clone()
-            }
-            unit => format!("{} ({unit})", axis.name),
+        let (bare, unit) = axis.bare_ticks(TICK_COUNT);
+        let (ticks, name) = match &axis.name {
+            name if unit.is_empty() || name.ends_with(&format!("({unit})")) => (bare, name.clone()),
+            // The user's label has other brackets, so the ticks keep the unit.
+            name if name.ends_with(')') => (axis.ticks(TICK_COUNT), name.clone()),
+            name => (bare, format!("{name} ({unit})")),
         };
         Self { axis, ticks, name }
     }

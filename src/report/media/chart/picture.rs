@@ -2,6 +2,7 @@
 //! few forms. Both painters get the same `Picture`, so that names, colours, units and order agree.
 
 use super::plot::{Axis, Color, Plot};
+use crate::units::only_if;
 use paint::color::Rgb;
 use study::Unit;
 use study::objectives::Verdict;
@@ -183,9 +184,10 @@ impl Column {
         cells: Vec<Option<Interval>>,
     ) -> Self {
         let ends = cells.iter().flatten().flat_map(|it| [it.low, it.high]);
+        let axis = Axis::of(unit, ends.chain(target));
         Self {
-            name: name.to_owned(),
-            axis: Axis::of(unit, ends.chain(target)),
+            name: [name, only_if(axis.log, ", log scale")].concat(),
+            axis,
             target,
             cells,
         }

@@ -190,7 +190,12 @@ impl Axis {
         }
         let scale = self.scale();
         let step = round_step(range * scale.0, many);
-        multiples(self.low * scale.0, self.high * scale.0, step)
+        let ticks = multiples(self.low * scale.0, self.high * scale.0, step);
+        // A single tick shows no scale. Rounding at most doubles a step, so four steps always give two ticks.
+        if ticks.len() < 2 && (2.0..4.0).contains(&many) {
+            return self.ticks(many + 1.0);
+        }
+        ticks
             .into_iter()
             .map(|tick| (tick / scale.0, digits(tick, step) + scale.1))
             .collect()
@@ -340,6 +345,12 @@ mod tests {
     }
 
     #[test]
+    fn a_narrow_axis_has_more_than_one_tick() {
+        let shares = Axis::linear(ValueFormat::Share, 0.5, 0.75);
+        assert_eq!(texts(&shares, 2.0), ["50 %", "60 %", "70 %"]);
+    }
+
+    #[test]
     fn the_range_holds_all_values() {
         let axis = Axis::from_zero(ValueFormat::Rate, [3.0, 205.0, f64::NAN].into_iter());
         assert_eq!((axis.low, axis.high), (0.0, 250.0));
@@ -379,6 +390,7 @@ mod tests {
                     prop_assert!((axis.low - slack..=axis.high + slack).contains(value));
                 }
                 prop_assert!((1..=14).contains(&axis.ticks(5.0).len()));
+                prop_assert!(axis.ticks(2.0).len() >= 2);
             }
         }
     }

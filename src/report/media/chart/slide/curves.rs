@@ -63,10 +63,19 @@ fn draw_curve(sheet: &Sheet<'_>, frame: &mut Frame<'_>, curve: &Curve, window: f
     if curve.kind == CurveKind::Area {
         area(frame, curve, window, 0.35);
     }
-    if let Some(ribbon) = &curve.interval {
-        for edges in runs(&ribbon.high).into_iter().zip(runs(&ribbon.low)) {
-            between(frame, edges.into(), fill(color, 0.18));
+    match &curve.interval {
+        Some(bars) if curve.kind == CurveKind::Dots => {
+            for at in (0..curve.y.len()).filter(|at| bars.low[*at] < bars.high[*at]) {
+                let ends = [bars.low[at], bars.high[at]].map(|y| (curve.place(at, window), y));
+                frame.draw(LineSeries::new(ends, stroke(color, 2.5)));
+            }
         }
+        Some(ribbon) => {
+            for edges in runs(&ribbon.high).into_iter().zip(runs(&ribbon.low)) {
+                between(frame, edges.into(), fill(color, 0.18));
+            }
+        }
+        None => {}
     }
     let (alpha, wide) = match curve.kind {
         CurveKind::Strong => (1.0, 3.5),
@@ -75,7 +84,7 @@ fn draw_curve(sheet: &Sheet<'_>, frame: &mut Frame<'_>, curve: &Curve, window: f
         _ if curve.color == Color::Grey => (0.6, 1.5),
         _ => (1.0, 2.5),
     };
-    let has_points = curve.x.is_some() && curve.y.len() <= FEW_POINTS;
+    let has_points = has_points(curve);
     let (sound, missed) = (
         runs(&curve.where_missed(false)),
         runs(&curve.where_missed(true)),
@@ -89,7 +98,7 @@ fn draw_curve(sheet: &Sheet<'_>, frame: &mut Frame<'_>, curve: &Curve, window: f
                 } else {
                     &[]
                 };
-                patterned(sheet, pattern, color, &points, marked);
+                patterned(sheet, curve, pattern, &points, marked);
             }
         }
         (CurveKind::Cross, _) => {
@@ -118,19 +127,29 @@ fn draw_curve(sheet: &Sheet<'_>, frame: &mut Frame<'_>, curve: &Curve, window: f
     }
 }
 
-/// Draws a line with the dashes of a pattern, and its markers at some points.
+fn has_points(curve: &Curve) -> bool {
+    curve.x.is_some() && curve.y.len() <= FEW_POINTS
+}
+
+/// Dashes are for the SLO, and for lines that have no markers to tell them apart.
+pub(super) fn dashes(curve: &Curve) -> Option<[f64; 2]> {
+    curve.pattern.filter(|_| !has_points(curve))?.dashes()
+}
+
+/// Draws a line in the look of a curve, and the markers of its pattern at some points.
 pub(super) fn patterned(
     sheet: &Sheet<'_>,
+    curve: &Curve,
     pattern: Pattern,
-    color: Rgb,
     line: &[Pixel],
     marked: &[Pixel],
 ) {
     const LINE_WIDTH: f64 = 2.5;
-    let dashes = pattern
-        .dashes()
-        .map(|lengths| lengths.map(|length| length * LINE_WIDTH));
-    sheet.path(line, dashes, stroke(color, LINE_WIDTH));
+    let color = curve.color.rgb();
+    if curve.kind != CurveKind::Dots {
+        let dashes = dashes(curve).map(|lengths| lengths.map(|length| length * LINE_WIDTH));
+        sheet.path(line, dashes, stroke(color, LINE_WIDTH));
+    }
     for at in marked {
         let mut corners = pattern.marker(*at, 6.5);
         if pattern.is_filled() {

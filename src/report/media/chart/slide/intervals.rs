@@ -28,6 +28,10 @@ const WIDEST_METRIC: f64 = 560.0;
 const GAP: f64 = 44.0;
 /// How far the labels of a column may reach into that space.
 const REACH: f64 = 14.0;
+/// The same for values, which may need the room beside the line of an SLO.
+const VALUE_REACH: f64 = GAP / 2.0 - 3.0;
+/// The space between a value and the line of the SLO.
+const SLO_CLEARANCE: f64 = 5.0;
 /// The largest number of columns in a table.
 const MAX_COLUMNS: usize = 6;
 /// The text size of values and of column names.
@@ -182,10 +186,11 @@ fn table_column(sheet: &Sheet<'_>, column: &Column, rows: usize, place: Area, gr
                 &regular(SOFT, SMALL, HPos::Center),
             ),
             Some(cell) if has_values => {
-                let (left, right) = (place.left - REACH, place.right + REACH);
+                let (left, right) = (place.left - VALUE_REACH, place.right + VALUE_REACH);
                 let text = fit(&cell.text, SMALL, right - left);
                 let half = width(&text, SMALL) / 2.0;
-                let x = frame.x(cell.mean).min(right - half).max(left + half);
+                let slo = column.target.map(|target| frame.x(target));
+                let x = beside(frame.x(cell.mean), half, (left, right), slo);
                 // The value covers the lines behind it.
                 sheet.band(
                     (x - half - 3.0, y - 1.65 * SMALL),
@@ -197,6 +202,20 @@ fn table_column(sheet: &Sheet<'_>, column: &Column, rows: usize, place: Area, gr
             Some(_) => {}
         }
     }
+}
+
+/// The middle of a value that is twice `half` wide: as near to its mark as the edges and the line of the SLO allow.
+fn beside(mark: f64, half: f64, (left, right): (f64, f64), slo: Option<f64>) -> f64 {
+    let (least, most, clear) = (left + half, right - half, half + SLO_CLEARANCE);
+    let above = mark.min(most).max(least);
+    let crossed = slo.filter(|line| (line - above).abs() < clear);
+    let sides = crossed
+        .into_iter()
+        .flat_map(|line| [line - clear, line + clear]);
+    sides
+        .filter(|x| (least..=most).contains(x))
+        .min_by(|a, b| (a - mark).abs().total_cmp(&(b - mark).abs()))
+        .unwrap_or(above)
 }
 
 /// Draws the grid with about `many` lines, zero, the objective, and the intervals of the first rows, each this far
@@ -256,4 +275,19 @@ fn left_out(count: usize, what: &str) -> String {
         0 => String::new(),
         _ => format!("{count} more {what} in the tables"),
     }
+}
+
+#[test]
+fn a_value_steps_aside_from_the_line_of_the_slo() {
+    let middle = |mark, slo| beside(mark, 30.0, (0.0, 300.0), Some(slo));
+    assert_eq!(
+        [
+            middle(50.0, 150.0),
+            middle(145.0, 150.0),
+            middle(155.0, 150.0)
+        ],
+        [50.0, 115.0, 185.0]
+    );
+    // Its own side has no room.
+    assert_eq!(middle(290.0, 280.0), 245.0);
 }

@@ -3,11 +3,12 @@
 use super::frame::{Frame, Marks};
 use super::labels::{Area, fit, widest};
 use super::panels::split;
-use super::sheet::{Sheet, fill, fine, regular, stroke};
-use super::theme::{HEIGHT, LABEL, LINE, MARGIN, SOFT, TEXT, WIDTH, text_color_on};
+use super::sheet::{Sheet, bold, fill, fine, regular, stroke};
+use super::theme::{GRID, HEIGHT, LABEL, LINE, MARGIN, SOFT, TEXT, WIDTH, text_color_on};
 use crate::media::chart::picture::{Cell, Map, Maps};
 use crate::media::chart::plot::{Axis, MISSED, ValueFormat};
 use paint::color::{WHITE, viridis};
+use paint::font::advance;
 use plotters::prelude::Rectangle;
 use plotters::style::text_anchor::HPos;
 
@@ -24,7 +25,7 @@ const WIDEST_NAME: f64 = 320.0;
 /// The width of the colour scale and its labels, at the right.
 const BAR: f64 = 130.0;
 /// The space below the cells for the column labels and their name.
-const FOOT: f64 = 62.0;
+const FOOT: f64 = 72.0;
 
 /// The dimensions of a map, which are the same for all maps of a chart.
 struct Sizes {
@@ -125,14 +126,13 @@ impl Sizes {
     }
 
     fn map(&self, sheet: &Sheet<'_>, maps: &Maps, map: &Map, place: Area) {
-        let soft = |anchor| regular(SOFT, self.label, anchor);
         let (room, above) = (place.right - place.left, place.top + 6.0);
         let down = fit(&maps.down, self.label, room * 0.45);
-        sheet.text((place.left, above), &down, &soft(HPos::Left));
+        sheet.text((place.left, above), &down, &bold(TEXT, self.label));
         let title = fit(
             &map.title,
             self.label,
-            room * 0.95 - paint::font::width(&down, self.label),
+            room * 0.95 - advance(&down, self.label, true),
         );
         sheet.text(
             (place.right, above),
@@ -165,14 +165,22 @@ impl Sizes {
                 sheet.text(
                     at,
                     &fit(text, self.label, self.cell.0 - GAP),
-                    &soft(HPos::Center),
+                    &regular(SOFT, self.label, HPos::Center),
                 );
             }
             return;
         }
         let name = fit(&maps.across, self.label, room - self.names);
-        let at = (frame.place.middle().0, frame.place.bottom + 50.0);
-        sheet.text(at, &name, &soft(HPos::Center));
+        // A line below all columns keeps the name of the axis from reading as part of the one above it.
+        let Area {
+            left,
+            right,
+            bottom,
+            ..
+        } = frame.place;
+        sheet.line([left, right].map(|x| (x, bottom + 42.0)), stroke(GRID, 1.5));
+        let start = (left + right - advance(&name, self.label, true)) / 2.0;
+        sheet.text((start, bottom + 62.0), &name, &bold(TEXT, self.label));
     }
 
     /// A few columns all get a label, as they may be names that have no order.

@@ -8,6 +8,7 @@ use super::sheet::{Sheet, regular, stroke};
 use super::theme::{HEIGHT, LABEL, LINE, MARGIN, SOFT, WIDTH, darkened};
 use super::titles::{heading, is_whole_heading, name_below};
 use crate::media::chart::plot::{Curve, CurveKind, MISSED, Plot};
+use crate::units::{joined, only_if};
 use paint::font::width;
 use plotters::style::text_anchor::HPos;
 
@@ -28,7 +29,7 @@ pub(super) fn draw(sheet: &Sheet<'_>, plots: &[Plot]) -> String {
             let color = curve.color.rgb();
             let (ends, middle) = ([(x, y), (x + 60.0, y)], (x + 30.0, y));
             match curve.pattern {
-                Some(pattern) => curves::patterned(sheet, pattern, color, &ends, &[middle]),
+                Some(pattern) => curves::patterned(sheet, curve, pattern, &ends, &[middle]),
                 None => sheet.line(ends, stroke(color, 5.0)),
             }
             let style = &regular(darkened(color), LABEL, HPos::Left);
@@ -65,9 +66,10 @@ pub(super) fn draw(sheet: &Sheet<'_>, plots: &[Plot]) -> String {
     String::new()
 }
 
-/// What is beside the title of a plot: its objective, if it has one.
-fn remark(plot: &Plot) -> &str {
-    plot.rules.first().map_or(&plot.about, |rule| &rule.label)
+/// What is beside the title of a plot: its objective, if it has one, and a scale that is not linear.
+fn remark(plot: &Plot) -> String {
+    let about = plot.rules.first().map_or(&plot.about, |rule| &rule.label);
+    joined(&[about.as_str(), only_if(plot.y.log, "log scale")], " · ")
 }
 
 fn panel(sheet: &Sheet<'_>, plot: &Plot, place: Area, size: f64) {
@@ -81,7 +83,7 @@ fn panel(sheet: &Sheet<'_>, plot: &Plot, place: Area, size: f64) {
 
     sheet.text(
         (place.right, place.top),
-        remark(plot),
+        &remark(plot),
         &regular(SOFT, size, HPos::Right),
     );
     if !plot.bands.is_empty() {

@@ -3,7 +3,7 @@ use super::labels::Area;
 use super::sheet::{Sheet, stroke};
 use super::theme::{HEIGHT, TEXT, WIDTH};
 use crate::media::chart::Picture;
-use crate::media::chart::plot::{Axis, ValueFormat};
+use crate::media::chart::plot::{Axis, Color, Curve, CurveKind, Pattern, ValueFormat};
 use paint::canvas::{Canvas, Label};
 
 /// The text on the slide of a chart, after checking that all of it is on the sheet and none lies on other text.
@@ -64,6 +64,16 @@ fn values_are_placed_within_a_quarter_of_a_pixel_and_stay_inside() {
             "{values:?} at {at:?}"
         );
     }
+}
+
+#[test]
+fn a_line_with_markers_leaves_the_dashes_to_the_slo() {
+    let dashes = |points: usize| {
+        let mut curve = Curve::new("a", Color::Blue, CurveKind::Line, vec![1.0; points]);
+        curve.pattern = Some(Pattern(1));
+        super::curves::dashes(&curve.at(vec![0.0; points]))
+    };
+    assert_eq!([dashes(4), dashes(100)], [None, Pattern(1).dashes()]);
 }
 
 /// So every test that draws a chart notices a place that is not a number.
