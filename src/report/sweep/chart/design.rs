@@ -6,6 +6,7 @@ use crate::media::chart::plot::axis::extent;
 use crate::media::chart::plot::{Axis, ValueFormat};
 use crate::style::Style;
 use crate::sweep::{Names, Ranking, by_interest, objectives};
+use crate::units::interval::figure_within;
 use crate::units::{joined, only_if};
 use crate::words::shorten::shorten;
 use itertools::Itertools;
@@ -61,6 +62,12 @@ pub(super) struct Level {
     pub(super) label: String,
     /// The value as a number, in the base unit of its kind.
     pub(super) number: Option<f64>,
+}
+
+/// An estimate as text.
+pub(super) struct Written {
+    pub(super) mean: String,
+    pub(super) interval: Option<String>,
 }
 
 impl<'a> Design<'a> {
@@ -173,13 +180,29 @@ impl<'a> Design<'a> {
         })
     }
 
-    /// Whether a cell meets all objectives.
+    /// An estimate with the digits that the tables give it.
+    pub(super) fn written(&self, cell: usize, figure: usize) -> Option<Written> {
+        let target = self.judged(cell, figure).map(|(slo, _)| slo.target);
+        let text = figure_within(self.estimate(cell, figure)?, self.figure(figure).1, target);
+        let (mean, interval) = text.split_at(text.find(['±', '(']).unwrap_or(text.len()));
+        // `73.0 ± 0.6 %` has its unit at the end, but the mean may be shown alone.
+        let unit = interval.strip_prefix("± ").map_or("", |half| {
+            half.trim_start_matches(|it| matches!(it, '0'..='9' | '.' | ','))
+        });
+        Some(Written {
+            mean: mean.trim_end().to_owned() + unit,
+            interval: (!interval.is_empty()).then(|| interval.to_owned()),
+        })
+    }
+
+    /// Whether a cell meets all objectives. Charts call these SLOs, so a model without any has no verdicts.
     pub(super) fn verdict(&self, cell: usize) -> Option<Verdict> {
-        self.record.verdict(cell)
+        self.record.verdict(cell).filter(|_| self.ranking.has_slos)
     }
 
     /// The objective for a figure in a cell, and whether it is met.
     pub(super) fn judged(&self, cell: usize, figure: usize) -> Option<(&'a Objective, Verdict)> {
+        self.verdict(cell)?;
         let mut all = objectives(self.record, cell).iter();
         let found = all.find(|one| one.objective.metric() == self.figure(figure).0)?;
         Some((&found.objective, found.verdict))
@@ -313,6 +336,11 @@ impl Dimension {
         self.levels.iter().all(|level| level.number.is_some())
     }
 
+    /// Whether it has only two values, which say nothing about what lies between them.
+    pub(super) fn is_pair(&self) -> bool {
+        self.levels.len() == 2
+    }
+
     /// The names of the values.
     pub(super) fn labels(&self) -> Vec<String> {
         self.levels.iter().map(|l| l.label.clone()).collect()
@@ -349,11 +377,13 @@ impl Dimension {
         let log = self
             .is_log
             .map_or_else(|| self.is_geometric(), |is_log| is_log && first > 0.0);
+        // Two values stand in the middles of the two halves.
+        let margin = if self.is_pair() { 0.5 } else { 0.02 };
         let axis = if log {
-            let padding = (last / first).powf(0.02);
+            let padding = (last / first).powf(margin);
             Axis::log(format, first / padding, last * padding)
         } else {
-            let padding = (last - first) * 0.02;
+            let padding = (last - first) * margin;
             Axis::linear(format, first - padding, last + padding)
         };
         let axis = axis.named(words::heading(&self.name));
@@ -362,7 +392,7 @@ impl Dimension {
         // Values that are far apart on one scale can lie on each other on the other one.
         let places = self.numbers().into_iter().map(|value| axis.share(value));
         let are_apart = places.tuple_windows().all(|(a, b)| b - a >= MIN_MARK_GAP);
-        if short && (few && are_apart || log && self.is_geometric()) {
+        if self.is_pair() || short && (few && are_apart || log && self.is_geometric()) {
             axis.marked(marks.map(|(at, label)| (at, label.clone())).collect())
         } else {
             axis

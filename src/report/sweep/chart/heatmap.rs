@@ -2,17 +2,14 @@
 //! side. Bright colours are high values, whether that is good or bad.
 
 use super::design::Design;
-use super::shown;
 use super::words::heading;
 use crate::media::chart::picture::{Body, Cell, Map, Maps, Picture};
 use crate::media::chart::plot::axis::extent;
 use crate::media::chart::plot::{Axis, ValueFormat};
 use crate::sweep::choice::recovered;
-use crate::units::interval::interval;
 use crate::units::{milliseconds, recovery_time};
 use paint::color::{Rgb, viridis};
 use study::objectives::Verdict;
-use study::record::Estimate;
 
 /// The largest number of values that are drawn of the first two axes.
 const MAX_LEVELS: [usize; 2] = [48, 30];
@@ -24,35 +21,10 @@ pub(super) fn picture(design: &Design<'_>, figure: usize) -> Picture {
     let (name, unit) = design.figure(figure);
     let means = (0..design.cells()).filter_map(|cell| design.estimate(cell, figure)?.mean);
     let colors = colors(means, unit.into(), !name.ends_with("availability"));
-    let cell = |cell: usize| match design.estimate(cell, figure) {
-        Some(
-            estimate @ Estimate {
-                mean: Some(mean), ..
-            },
-        ) => Cell::new(
-            shown(name, unit, mean),
-            interval(estimate, unit, None),
-            viridis(colors.share(mean)),
-        ),
-        _ => Cell::new(
-            recovery_time(
-                design.record.estimate(cell, figure).mean.map(milliseconds),
-                recovered(design.record, cell, figure),
-            ),
-            None,
-            NOT_MEASURED,
-        ),
-    };
-    let cell = |number: usize| Cell {
-        is_missed: design
-            .judged(number, figure)
-            .is_some_and(|(_, own)| own == Verdict::Missed),
-        ..cell(number)
-    };
     let has_interval = |cell| {
         design
-            .estimate(cell, figure)
-            .is_some_and(|own| interval(own, unit, None).is_some())
+            .written(cell, figure)
+            .is_some_and(|it| it.interval.is_some())
     };
     let words = [
         "heatmap",
@@ -69,9 +41,26 @@ pub(super) fn picture(design: &Design<'_>, figure: usize) -> Picture {
             words,
             &design.words(figure),
             Some(colors.clone()),
-            &cell,
+            &|number| cell(design, number, figure, &colors),
         )
     }
+}
+
+fn cell(design: &Design<'_>, number: usize, figure: usize, colors: &Axis) -> Cell {
+    let mean = design.record.estimate(number, figure).mean;
+    let cell = match design.written(number, figure).zip(mean) {
+        Some((text, mean)) => Cell::new(text.mean, text.interval, viridis(colors.share(mean))),
+        None => {
+            let share = recovered(design.record, number, figure);
+            Cell::new(
+                recovery_time(mean.map(milliseconds), share),
+                None,
+                NOT_MEASURED,
+            )
+        }
+    };
+    let is_missed = matches!(design.judged(number, figure), Some((_, Verdict::Missed)));
+    Cell { is_missed, ..cell }
 }
 
 /// A chart with a name and a remark, in which each cell of the sweep has a colour.

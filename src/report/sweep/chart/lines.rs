@@ -1,5 +1,5 @@
 //! Figures against the horizontal axis: a panel for each figure, and a line for each value of
-//! the next axis, with its 95 % interval as a ribbon.
+//! the next axis, with its 95 % interval as a ribbon. Two points are not joined.
 
 use super::design::Design;
 use super::words::heading;
@@ -89,12 +89,17 @@ pub(super) fn figure(design: &Design<'_>, metric: usize) -> Figure {
 }
 
 fn about_lines(design: &Design<'_>) -> String {
+    let mark = if design.axes[0].is_pair() {
+        "marker"
+    } else {
+        "line"
+    };
     match design.lines().map(|next| (next.levels.len(), &next.name)) {
         None => String::new(),
         Some((all, name)) if all > MAX_LINES => {
-            format!("a line for {MAX_LINES} of {all} values of {name}")
+            format!("a {mark} for {MAX_LINES} of {all} values of {name}")
         }
-        Some((_, name)) => format!("a line for each value of {name}"),
+        Some((_, name)) => format!("a {mark} for each value of {name}"),
     }
 }
 
@@ -212,7 +217,12 @@ fn curve(
     let cells = levels.map(|level| design.cell(&[&[level], other_levels].concat()));
     let estimates = cells.clone().map(|cell| design.estimate(cell?, figure));
     let estimates = Vec::from_iter(estimates.map(Option::unwrap_or_default));
-    Curve::of_estimates(name, color, CurveKind::Line, &estimates)
+    let kind = if design.axes[0].is_pair() {
+        CurveKind::Dots
+    } else {
+        CurveKind::Line
+    };
+    Curve::of_estimates(name, color, kind, &estimates)
         .at(design.axes[0].numbers())
         .judged(cells.map(|cell| design.verdict(cell?)))
 }

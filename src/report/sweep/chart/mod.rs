@@ -11,14 +11,13 @@ mod rows;
 mod scatter;
 pub(super) mod words;
 
+use super::Ranking;
 use super::effects::EffectTable;
 use crate::media::chart::paper::Figure;
 use crate::media::chart::picture::{Body, Picture};
 use crate::media::chart::{Chart, slide, stem};
 use crate::media::{Error, File};
-use crate::units::{
-    availability, joined, milliseconds, only_if, percent, plural, rate, three_digits,
-};
+use crate::units::{joined, only_if, plural};
 use crate::words::slo::missing;
 use design::Design;
 use rayon::prelude::*;
@@ -145,17 +144,6 @@ fn picture(
         .with_source(design.name)
 }
 
-/// A figure with few digits: `99.93 %`, `212 ms`.
-fn shown(name: &str, unit: Unit, value: f64) -> String {
-    match unit {
-        Unit::Ratio if name.ends_with("availability") => availability(value),
-        Unit::Ratio => percent(value),
-        Unit::Milliseconds => milliseconds(value),
-        Unit::PerSecond => rate(value),
-        Unit::Count => three_digits(value),
-    }
-}
-
 /// The charts of a sweep: `lines` or `rows` against one axis, and for each of its first metrics
 /// `heatmap` against two or three, or `scatter` if settings were sampled; and `effects` for several factors. Empty if nothing was varied.
 ///
@@ -163,7 +151,7 @@ fn shown(name: &str, unit: Unit, value: f64) -> String {
 /// When one cannot be drawn, which is a defect of this crate.
 pub(crate) fn draw(outline: &Outline, record: &SweepRecord) -> Result<Vec<Chart>, Error> {
     let pictures = pictures(outline, record, SLIDES);
-    let alarm = alarm(record);
+    let alarm = alarm(outline, record);
     pictures
         .par_iter()
         .map(|one| slide::draw_editable(one, &alarm))
@@ -221,14 +209,15 @@ fn limit(figure: &mut Figure, [low, high]: [f64; 2]) -> usize {
 /// The metrics of a sweep that have slides; pages have room for more.
 const SLIDES: usize = 6;
 
-fn alarm(record: &SweepRecord) -> String {
+fn alarm(outline: &Outline, record: &SweepRecord) -> String {
     let cells = record.results.len();
     match (0..cells)
         .filter(|cell| record.verdict(*cell) == Some(Verdict::Missed))
         .count()
     {
         0 => String::new(),
-        missed => missing(missed, cells, "cells"),
+        missed if Ranking::of(outline, record).has_slos => missing(missed, cells, "cells"),
+        harmed => format!("lasting harm in {harmed} of {cells} cells"),
     }
 }
 

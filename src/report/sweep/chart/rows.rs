@@ -2,7 +2,6 @@
 //! cell a dot with its 95 % interval.
 
 use super::design::Design;
-use super::shown;
 use super::words::heading;
 use crate::media::chart::picture::{Body, Column, Interval, Picture};
 use crate::media::chart::plot::Color;
@@ -13,12 +12,12 @@ pub(super) fn picture(design: &Design<'_>) -> Picture {
     let mut rows = design.ranking.order();
     rows.retain(|cell| design.cell(&[axis.of_cell[*cell]]) == Some(*cell));
     let columns = design.figures.iter().map(|figure| {
-        let (name, unit) = design.figure(*figure);
+        let unit = design.figure(*figure).1;
         let interval = |cell: &usize| {
             let estimate = design.estimate(*cell, *figure)?;
             let judged = design.judged(*cell, *figure);
             let color = judged.map_or(Color::Blue, |(_, verdict)| Color::of(verdict));
-            Interval::of(estimate, shown(name, unit, estimate.mean?), color)
+            Interval::of(estimate, design.written(*cell, *figure)?.mean, color)
         };
         let target = design.objective(*figure).map(|objective| objective.target);
         Column::of(

@@ -2,6 +2,7 @@ use super::Design;
 use super::draw;
 use crate::media::chart::Chart;
 use crate::media::chart::picture::Body;
+use crate::media::chart::plot::CurveKind;
 use crate::media::chart::slide::tests::{labels, says};
 use crate::sweep::by_interest;
 use crate::sweep::fixture::{Axis, breakers, grid, judged, swept};
@@ -201,6 +202,11 @@ fn rows_are_best_first_with_their_verdicts_and_no_values_collide() {
     );
     // The highest value of a column is beside the lowest of the next.
     assert!(says(picture, "99.9907 %") && says(picture, "26.3 ms"));
+    let logs = intervals
+        .columns
+        .iter()
+        .filter(|it| it.name.ends_with(", log scale"));
+    assert_eq!(Vec::from_iter(logs.map(|it| it.axis.log)), [true]);
 }
 
 /// Availability is 99.9 % in the first cell and 2 points less for each step along an axis; 97 % are wanted.
@@ -246,4 +252,80 @@ fn a_label_keeps_its_look_in_another_order_and_beside_other_labels() {
     let mut many = looks(&["a", "g", "m", "s", "y", "b", "h", "n"]);
     many.sort_unstable();
     assert_eq!(many, [0, 1, 2, 3, 4, 5, 6, 7]);
+}
+
+#[test]
+fn a_mean_and_its_interval_end_at_the_same_digit() {
+    let (outline, mut record) = grid(&[ATTEMPTS, RATE]);
+    for (run, value) in record.results[0]
+        .values
+        .iter_mut()
+        .zip([1.0132, 1.014, 1.0148])
+    {
+        run[1] = Some(value);
+    }
+    let record = SweepRecord::new(&outline, record.results);
+    let design = Design::of(&outline, &record, 6);
+    for (figure, mean, interval) in [(1, "1.014", "± 0.002"), (2, "21.0 ms", "± 2.5 ms")] {
+        let text = design.written(0, figure).unwrap();
+        assert_eq!(
+            (&*text.mean, text.interval.as_deref()),
+            (mean, Some(interval))
+        );
+    }
+}
+
+#[test]
+fn without_an_slo_no_cell_misses_one() {
+    let (outline, mut record) = grid(&[ATTEMPTS, RATE]);
+    judged(&mut record, &[("users.availability", 0.97)]);
+    assert_eq!(super::alarm(&outline, &record), "3 of 6 cells miss an SLO");
+    for result in &mut record.results {
+        result.compliance.as_mut().unwrap().objectives[0]
+            .objective
+            .objective = "growth".into();
+    }
+    assert_eq!(
+        super::alarm(&outline, &record),
+        "lasting harm in 3 of 6 cells"
+    );
+    let design = Design::of(&outline, &record, 6);
+    assert!((0..6).all(|cell| design.verdict(cell).is_none()));
+}
+
+#[test]
+fn a_label_with_brackets_stays_as_it_is_and_the_ticks_have_the_unit() {
+    let (outline, mut record) = grid(&[RATE]);
+    record
+        .design
+        .labels
+        .insert(RATE.0.into(), "Load (%)".into());
+    let svg = super::figures(&outline, &record, 1)[0].1.svg();
+    assert!(
+        svg.contains(">Load (%)<") && svg.contains(">50/s<"),
+        "{svg}"
+    );
+}
+
+#[test]
+fn two_points_are_not_joined() {
+    for (axis, kind) in [(RATE, CurveKind::Dots), (ATTEMPTS, CurveKind::Line)] {
+        let (outline, record) = grid(&[axis, BREAKER]);
+        let Body::Panels(plots) = &super::pictures(&outline, &record, 1)[0].body else {
+            panic!("{axis:?}")
+        };
+        assert_eq!(plots[0].curves[0].kind, kind);
+    }
+}
+
+#[test]
+fn the_name_of_an_axis_stands_apart_from_the_names_of_the_columns() {
+    let (outline, record) = grid(&[ATTEMPTS, RATE]);
+    let all = labels(&super::pictures(&outline, &record, 1)[1], "");
+    let [column, axis] =
+        ["2", "Retry attempts"].map(|text| all.iter().find(|it| it.text == text).unwrap().down);
+    assert!(
+        axis.0 - column.1 > (column.1 - column.0) / 2.0,
+        "{column:?} {axis:?}"
+    );
 }

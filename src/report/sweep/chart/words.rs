@@ -65,6 +65,8 @@ fn factor(path: &str, with_owner: bool) -> String {
         ["arrivals", "rate"] => "offered load".to_owned(),
         ["faults", "for"] => "fault duration".to_owned(),
         ["faults", "at"] => "fault start".to_owned(),
+        // A key of several words is a name by itself, and is no English without its underscores.
+        [.., key] if key.contains('_') => (*key).to_owned(),
         keys => phrase(&keys[keys.len().saturating_sub(2)..]),
     };
     of(words, owner.as_deref())
@@ -119,10 +121,12 @@ fn of(words: String, owner: Option<&str>) -> String {
     }
 }
 
-/// Words as the name of an axis: with a capital, unless they begin with a percentile.
+/// Words as the name of an axis: with a capital, unless they begin with a percentile or a key.
 pub(crate) fn heading(words: &str) -> String {
     match words.split(' ').next() {
-        Some(first) if first.starts_with('p') && is_statistic(first) => words.to_owned(),
+        Some(first) if first.contains('_') || first.starts_with('p') && is_statistic(first) => {
+            words.to_owned()
+        }
         _ => crate::words::capital(words),
     }
 }
@@ -137,6 +141,7 @@ mod tests {
             ("workloads.users.arrivals.poisson.rate", "offered load"),
             ("policies.p.retry.attempts", "retry attempts"),
             ("services.db.workers", "workers of db"),
+            ("services.db.shutdown.pre_stop", "pre_stop of db"),
             (
                 "services.db.endpoints.get.0.compute.exponential.mean",
                 "mean compute of db.get",
@@ -147,6 +152,7 @@ mod tests {
             ("faults.1.for", "faults.1.for"),
         ];
         assert_eq!(factors(&paths.map(|pair| pair.0)), paths.map(|pair| pair.1));
+        assert_eq!(heading("pre_stop of db"), "pre_stop of db");
     }
 
     #[test]
