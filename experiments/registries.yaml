@@ -9,9 +9,9 @@ name: registries
 model: ../models/registries.yaml
 vary:
   services.stock.discovery:
-    - {preset: eureka, enable_self_preservation: false}
-    - {preset: consul}
-    - kubernetes
+    Eureka: {preset: eureka, enable_self_preservation: false}
+    Consul: {preset: consul}
+    Kubernetes: kubernetes
   faults.0.crash.mode: [refuse, blackhole]
   services.stock.shutdown.pre_stop: [5s, 95s]
 replications: 8

@@ -1,4 +1,4 @@
-# The same slow callee behind eight circuit breakers: none (it would open after a million failures in a row),
+# The same slow callee behind no circuit breaker, and behind seven:
 # three libraries' defaults, and two settings of our own, each with our breaker and with that of the crate `failsafe`.
 #
 # Only the two that open after five failures in a row meet the SLOs. How fast a breaker opens decides the p99 of `bystanders`,
@@ -12,14 +12,14 @@ name: which_breaker
 model: ../models/which_breaker.yaml
 vary:
   policies.guarded.circuit_breaker:
-    - {window: {consecutive: 1000000}}
-    - {preset: resilience4j}
-    - {preset: polly}
-    - {preset: hystrix}
-    - {window: {consecutive: 5}, open_for: 5s, half_open_calls: 1}
-    - {window: {consecutive: 5}, open_for: 5s, implementation: failsafe}
-    - {window: {time: 10s}, minimum_calls: 20, open_for: 5s, half_open_calls: 1}
-    - {window: {time: 10s}, minimum_calls: 20, open_for: 5s, implementation: failsafe}
+    no breaker: null
+    Resilience4j: {preset: resilience4j}
+    Polly: {preset: polly}
+    Hystrix: {preset: hystrix}
+    five in a row: {window: {consecutive: 5}, open_for: 5s, half_open_calls: 1}
+    five in a row (failsafe): {window: {consecutive: 5}, open_for: 5s, implementation: failsafe}
+    10 s window: {window: {time: 10s}, minimum_calls: 20, open_for: 5s, half_open_calls: 1}
+    10 s window (failsafe): {window: {time: 10s}, minimum_calls: 20, open_for: 5s, implementation: failsafe}
 sampling: grid
 replications: {min: 8, max: 8}
 metrics:
