@@ -1,8 +1,8 @@
 //! What stations hand to the core, to get it back when it is due. The core does not look into it.
 
 use crate::config::events as config;
-use crate::core::Signal;
 use crate::core::id::CacheKey;
+use crate::core::{OpenAttempt, Signal};
 use crate::deployments::events as deployments;
 use crate::discovery::events as discovery;
 use crate::groups::events as groups;
@@ -45,6 +45,8 @@ pub(crate) enum Timer {
     WorkerGrowth(worker_growth::Timer),
     Startup(startup::Attempt),
     StartupTimeout(startup::Attempt),
+    /// Of the core itself: an attempt tries again to connect, or gives up.
+    Connect(OpenAttempt),
     /// Of the core itself: deadlines of requests may have passed. It is set once more to come last in its instant.
     Deadline {
         is_last: bool,

@@ -362,6 +362,7 @@ impl World {
             Timer::Probe(timer) => self.probes.timer(core, timer),
             Timer::WarmUp(timer) => self.warm_ups.timer(core, timer),
             Timer::WorkerGrowth(timer) => self.growing_workers.timer(core, timer),
+            Timer::Connect(attempt) => core.connect_due(attempt),
             Timer::Deadline { is_last } => core.deadlines_due(is_last),
             Timer::Startup(attempt) => self.startups.attempt(core, attempt),
             Timer::StartupTimeout(attempt) => {

@@ -70,14 +70,16 @@ pub enum Unavailability {
     Removed,
     /// The connection was refused because the process has crashed, is starting or is stopping. A sidecar is still there.
     NotListening,
+    /// No connection was open by the connect timeout, because the machine is lost or cut off.
+    Unreachable,
     /// The request was sent on a connection. That broke, or the callee responded that it is unavailable.
     Broken,
 }
 
 impl Unavailability {
-    /// Whether a connection was refused, so that the request has certainly not been served.
+    /// Whether a connection was refused or never opened, so that the request has certainly not been served.
     pub fn is_refusal(self) -> bool {
-        matches!(self, Self::Removed | Self::NotListening)
+        matches!(self, Self::Removed | Self::NotListening | Self::Unreachable)
     }
 }
 

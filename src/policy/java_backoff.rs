@@ -17,7 +17,10 @@ pub(crate) fn delay(
     n: u32,
     random: &mut dyn FnMut() -> u64,
 ) -> Option<Duration> {
-    if matches!(library, RetryLibrary::Haproxy | RetryLibrary::Finagle) {
+    if matches!(
+        library,
+        RetryLibrary::Haproxy | RetryLibrary::Istio | RetryLibrary::Finagle
+    ) {
         return None;
     }
     let (initial, factor, max) = match backoff {

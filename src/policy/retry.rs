@@ -333,7 +333,8 @@ impl RetryLayer {
         let was_sent = call.was_sent(root.sent());
         let tried = &mut self.histories.of(call.word()).tried;
         if was_sent {
-            if self.config.library == Some(RetryLibrary::Haproxy) {
+            if self.config.library == Some(RetryLibrary::Haproxy) && !self.config.once_per_instance
+            {
                 tried.clear();
             }
             tried.push(root.target(env));

@@ -173,6 +173,7 @@ pub(crate) struct Core {
     /// How the last attempt that was reported to a policy as unavailable came to that.
     unavailability: Unavailability,
     refusals: caller::unavailable::Refusals,
+    proxy_connections: caller::connect::ProxyConnections,
     /// The less frequent actions of a policy; empty between events.
     extra_actions: Vec<Action>,
     /// The instances for which a policy has just begun or ended a wait.
@@ -326,6 +327,7 @@ impl Core {
             pushback: Pushback::None,
             unavailability: Unavailability::Broken,
             refusals: Default::default(),
+            proxy_connections: Default::default(),
             fallbacks: Default::default(),
             detached: Default::default(),
             timers_due: Vec::new(),

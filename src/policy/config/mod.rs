@@ -5,6 +5,7 @@
 mod admission;
 mod balancer;
 mod breaker;
+mod connect;
 mod custom;
 mod hedge;
 mod limit;

@@ -101,6 +101,11 @@ impl BalancingConfig {
         services.collect()
     }
 
+    /// Whether one connection carries any number of requests.
+    pub(in crate::core) fn shares_connections(&self) -> bool {
+        self.connections.is_some() || matches!(self.preset, Some(BalancerPreset::Grpc(_)))
+    }
+
     pub(super) fn is_envoy(&self) -> bool {
         matches!(self.preset, Some(BalancerPreset::Envoy { .. }))
     }

@@ -124,6 +124,9 @@ impl Core {
                 host: picked,
             });
         }
+        if self.proxy_connections.are_used {
+            self.take_connection(call, slot);
+        }
         if self.down != 0 {
             self.count_if_down(slot);
         }
@@ -239,8 +242,11 @@ impl Core {
             CallMode::Pipeline | CallMode::Detached => {
                 if outcome == Outcome::Rejected {
                     self.pushback = self.pushback_of(root);
-                } else if outcome == Outcome::Unavailable {
+                }
+                if outcome == Outcome::Unavailable {
                     self.classify_unavailable(root);
+                } else {
+                    self.keep_connection(call, root);
                 }
                 return self.decide(call, CallEvent::Ended(attempt, outcome));
             }

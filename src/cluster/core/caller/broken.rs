@@ -7,7 +7,7 @@ use policy::Outcome;
 /// An attempt for which its caller was waiting. Its slot may have another one by now.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct OpenAttempt {
-    root: TaskId,
+    pub(super) root: TaskId,
     key: u64,
 }
 

@@ -283,13 +283,17 @@ impl Core {
             .map(|timeout| timeout.map(|timeout| self.engine.timer_class(timeout)));
         let timers: Box<[_]> = timers.collect();
         let detaches = config.layers.iter().any(|layer| layer.detaches());
-        let (mode, shortcut) = if detaches {
+        let shares_connections = self.call_graph.balancing[service].shares_connections();
+        let connect_timeout = config.connect_timeout().filter(|_| !shares_connections);
+        self.proxy_connections.are_used |= connect_timeout.is_some();
+        let (mode, shortcut) = if detaches || connect_timeout.is_some() {
             (CallMode::Pipeline, None)
         } else {
             self.paths.for_calls(&pipeline, &timers)
         };
         Channel {
             detaches,
+            connect_timeout,
             shared: Vec::new(),
             shortcut,
             timers,
@@ -330,6 +334,7 @@ impl Core {
 
     /// An instance has lost its memory: resets its policies and balancers.
     pub(in crate::core) fn reset_caller_state(&mut self, id: SlotId) {
+        self.forget_connections(id);
         let (service, local) = (self.instances[id].service, self.instances[id].local);
         let memory = &self.call_graph.callers[service as usize];
         for &first in &memory.channels {

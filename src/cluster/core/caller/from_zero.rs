@@ -142,6 +142,7 @@ impl Core {
                 host: picked,
             });
         }
+        self.take_connection(self.tasks[root].call, root);
         // By an event, which keeps them in their order.
         match self.request_time(root) {
             Some(time) => {

@@ -7,6 +7,7 @@
 mod attempt;
 pub(super) mod broken;
 pub(super) mod call_graph;
+pub(super) mod connect;
 pub(super) mod decision;
 mod detached;
 mod fallback;

@@ -4,7 +4,7 @@
 use crate::core::id::{ChannelId, SiteId};
 use crate::core::network::PathId;
 use crate::core::{CallId, Origin, PeersId, SlotId, TaskId};
-use clock::Instant;
+use clock::{Duration, Instant};
 use engine::TimerClass;
 use policy::{BulkheadCounts, Pipeline};
 use std::collections::BTreeMap;
@@ -141,6 +141,8 @@ pub(crate) struct Channel {
     pub(crate) detaches: bool,
     /// Whether several attempts of a call can be in flight at once.
     pub(crate) hedged: bool,
+    /// That of its proxy, if each request needs a connection of its own.
+    pub(crate) connect_timeout: Option<Duration>,
     /// Open and half-open breakers, as last reported.
     pub(crate) reported_breakers: (u32, u32),
     /// The state and the events of its bulkheads, as last reported.

@@ -48,7 +48,7 @@ impl Core {
             self.timers[slot] = self.engine.arm(*class, Event::Timer(slot as u32));
         } else if channel.mode == CallMode::Pipeline {
             std::hint::cold_path();
-            if channel.shortcut.is_some() {
+            if channel.shortcut.is_some() || channel.connect_timeout.is_some() {
                 return self.slow_path(|core| core.decide(call, CallEvent::Start));
             }
             let decision = self.ask_policy(call, CallEvent::Start);
@@ -196,6 +196,7 @@ impl Core {
             }
         } else if mode == CallMode::Pipeline {
             std::hint::cold_path();
+            self.keep_connection(call, root);
             let event = CallEvent::Ended(attempt, Outcome::Success);
             let decision = self.ask_policy(call, event);
             if decision.finish != Some(Outcome::Success) || !self.is_plain_decision(decision) {

@@ -175,6 +175,7 @@ impl Core {
         }
         if has_vanished {
             self.lose(root);
+            self.keep_connecting(root);
         } else if self.tasks[root].forwarded {
             self.return_to_forwarder(root);
         } else {

@@ -71,6 +71,7 @@ impl Core {
         let key = task.key ^ purpose::REQUEST;
         match self.paths_of(task) {
             Some([request_path, _]) => self.network.latency_on(request_path, key),
+            None if self.network.is_disturbed() && self.is_handshake_cut(root) => None,
             None => self.network.latency(
                 self.caller_location(task.call),
                 self.instances[task.instance].location,
@@ -145,6 +146,10 @@ impl Core {
             self.instances[task.instance].location,
         );
         match arrival {
+            Event::Deliver(_) if self.is_handshake_cut(root) => {
+                self.lose_in_transit(root);
+                self.keep_connecting(root);
+            }
             Event::Deliver(_) => self.dropped_between(caller, callee, root, arrival),
             _ => self.dropped_between(callee, caller, root, arrival),
         }

@@ -13,6 +13,7 @@ mod causes;
 mod changes;
 mod clocks;
 mod conditions;
+mod connect_timeouts;
 mod connections;
 mod cores;
 mod crash;

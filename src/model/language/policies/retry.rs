@@ -334,6 +334,12 @@ fn configure(mut config: RetryConfig, shape: &RetryShape, cx: &mut Reader<'_>) -
     apply_keys!(shape => config: repicks, once_per_instance, same_instance);
     if shape.retry_on.is_some() {
         config.resends = Resends::All;
+        // This is Istio over gRPC, whose requests share a connection instead of opening their own.
+        if config.library == Some(RetryLibrary::Istio)
+            && config.retry_on == RetryConfig::istio().retry_on
+        {
+            config.library = None;
+        }
     }
     if shape.preset.as_deref() == Some(&RetryConfig::grpc()) {
         config.attempts = config.attempts.min(MAX_GRPC_ATTEMPTS);

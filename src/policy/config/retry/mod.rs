@@ -50,9 +50,9 @@ pub struct RetryConfig {
 pub enum Resends {
     /// All of them.
     All,
-    /// Those whose connection was refused.
+    /// Those whose connection was refused or never opened.
     Refused,
-    /// Those whose instance was removed. Otherwise the instance's sidecar accepts the connection, and responds with 503.
+    /// Those whose instance was removed or is unreachable. Otherwise the instance's sidecar accepts the connection, and responds with 503.
     Removed,
     /// Those that had a connection.
     Broken,
@@ -63,7 +63,7 @@ impl Resends {
         match self {
             Self::All => true,
             Self::Refused => how.is_refusal(),
-            Self::Removed => how == Unavailability::Removed,
+            Self::Removed => matches!(how, Unavailability::Removed | Unavailability::Unreachable),
             Self::Broken => how == Unavailability::Broken,
         }
     }
@@ -78,8 +78,10 @@ pub enum RetryLibrary {
     SpringRetry,
     /// Spring Framework 7.0.
     SpringFramework,
-    /// HAProxy 2.6, whose retry avoids only the server that failed last.
+    /// HAProxy 2.6, whose retry avoids only the server that failed last, unless it tries each server once.
     Haproxy,
+    /// Istio 1.32 over HTTP/1.1, with its [connect timeout](crate::config::PolicyConfig::connect_timeout).
+    Istio,
     /// Finagle 24.2, with its fail-fast, failure accrual and nack admission.
     Finagle,
 }

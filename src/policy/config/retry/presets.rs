@@ -137,6 +137,7 @@ impl RetryConfig {
             retry_on: only(&[Outcome::Unavailable]),
             resends: Resends::Removed,
             repicks: 5,
+            library: Some(RetryLibrary::Istio),
             ..Self::default()
         }
     }
