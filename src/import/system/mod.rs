@@ -3,6 +3,7 @@
 
 mod account;
 mod autoscaler;
+pub(crate) mod checks;
 mod client;
 mod code_names;
 pub(crate) mod data;
@@ -41,7 +42,7 @@ pub(crate) use settings::{CallSettings, Slot, users_of};
 pub(crate) use sites::{Addition, Site, Sites};
 pub(crate) use step::{Endpoint, Need, Step};
 
-use crate::notation::{Distribution, FlowMap, Words};
+use crate::notation::{Distribution, Words};
 use machines::{Machine, Placement, Zone};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -143,7 +144,7 @@ pub(crate) struct Service {
     pub(crate) autoscaler: Option<Sourced<Autoscaler>>,
     /// Whether its health check is only valid with the balancer that it has, which no other file may then replace.
     pub(crate) keeps_balancer: bool,
-    pub(crate) http_check: Option<Sourced<HttpCheck>>,
+    pub(crate) http_checks: Vec<Sourced<checks::HttpCheck>>,
     pub(crate) runtime: Runtime,
     pub(crate) client: Client,
     pub(crate) eureka: Option<eureka::Eureka>,
@@ -182,14 +183,6 @@ pub(crate) struct Service {
     pub(crate) routes: Vec<(String, Option<u32>)>,
     /// The routes whose settings depend on the path of a request.
     pub(crate) paths: Vec<Route>,
-}
-
-/// A health check that sends a request.
-#[derive(Clone, PartialEq, Debug)]
-pub(crate) struct HttpCheck {
-    /// Those of `health_check`.
-    pub(crate) keys: FlowMap,
-    pub(crate) path: String,
 }
 
 #[derive(Clone, PartialEq, Debug)]
@@ -348,14 +341,6 @@ impl Service {
     pub(crate) fn declared(&self, key: &str) -> Option<&str> {
         let known = self.get(key)?;
         known.origin.is_declared().then_some(&known.value)
-    }
-
-    /// A health check, which sends a request if it has a path.
-    pub(crate) fn set_check(&mut self, keys: FlowMap, path: Option<&str>, origin: Origin) {
-        match path.map(str::to_owned) {
-            Some(path) => self.http_check = Some(Sourced::new(HttpCheck { keys, path }, origin)),
-            None => self.set("discovery", FlowMap::new("health_check", keys), origin),
-        }
     }
 
     /// Sets a key that is copied to the model.

@@ -75,7 +75,7 @@ fn join(old: &str, new: &str, system: &mut System) {
     traced.instances = configured.instances.or(traced.instances.take());
     traced.cores = configured.cores.or(traced.cores.take());
     traced.stateful = configured.stateful.or(traced.stateful.take());
-    traced.http_check = configured.http_check;
+    traced.http_checks.extend(configured.http_checks);
     traced.keys.extend(configured.keys);
     if configured.runtime != Default::default() {
         traced.runtime = configured.runtime;

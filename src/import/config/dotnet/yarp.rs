@@ -5,6 +5,7 @@ use crate::config::document::Node;
 use crate::config::files::{Files, authority};
 use crate::config::parts;
 use crate::notation;
+use crate::system::checks::CheckKind;
 use crate::system::routes::prefix_of;
 use crate::system::{CallSettings, Origin, Paths, Route, Service, Slot, System};
 
@@ -109,7 +110,7 @@ fn add_balancing(cluster: &Node, service: &mut Service) {
             failures.unwrap_or(2),
             1,
         );
-        service.set_check(keys, None, check.origin());
+        service.set_check(CheckKind::Proxy, keys, None, check.origin());
     }
 }
 

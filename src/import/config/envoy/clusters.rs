@@ -7,6 +7,7 @@ use crate::config::files::{Files, is_loopback};
 use crate::config::parts::Backend;
 use crate::config::proxies::routes::Layers;
 use crate::notation::{self, Balancer, FlowMap};
+use crate::system::checks::{CheckKind, GRPC_HEALTH_PATH, ONLY_CONNECTS};
 use crate::system::roles::is_monitoring;
 use crate::system::{Sourced, System};
 
@@ -267,11 +268,17 @@ impl<'a> Cluster<'a> {
         let keys =
             notation::sequential_probes(&interval.value, Some(&timeout.value), unhealthy, healthy)
                 .with("panic_threshold", panic.as_deref().unwrap_or("50%"));
+        let tcp = check.get("tcp_health_check");
+        if tcp.exists() && tcp.get("receive").items().is_empty() {
+            system.doubt_at(tcp, ONLY_CONNECTS);
+        }
         let service = system.service(&self.service);
+        let grpc = check.get("grpc_health_check").exists();
         let path = check.at("http_health_check.path").text();
+        let path = path.or(grpc.then_some(GRPC_HEALTH_PATH));
         service.keeps_balancer =
             super::nanos(check.get("timeout")) > super::nanos(check.get("interval"));
-        service.set_check(keys, path, check.origin());
+        service.set_check(CheckKind::Proxy, keys, path, check.origin());
     }
 
     /// No request passes a limit of 0, not even that of pending ones: each is pending until its connection is open.
@@ -293,8 +300,7 @@ impl<'a> Cluster<'a> {
             let text = "limits of a million or more count as unlimited: no bulkhead";
             system.note_at(self.node.get("circuit_breakers"), text);
         }
-        let text = "`connect_timeout` is left out: connecting takes no time in a model";
-        system.note_if_set(self.node.get("connect_timeout"), text);
+        policy::doubt_connect_timeout(self.node.get("connect_timeout"), "5s", system);
         let text = "`hosts` is from API v2: since v3 it is `load_assignment`";
         system.note_if_set(self.node.get("hosts"), text);
     }

@@ -307,6 +307,9 @@ fn retries(policy: &Node, system: &mut System) -> Option<Retry> {
     if named.contains("retriable-status-codes") {
         conditions.add_statuses(policy.get("retriable_status_codes").texts());
     }
+    if conditions.spare_broken() && !conditions.are_only_connects() {
+        system.doubt_at(policy.get("retry_on"), super::proxies::RETRIES_BROKEN);
+    }
     let predicates = policy.get("retry_host_predicate").items();
     let avoids = (predicates.iter()).any(|predicate| filters::is(predicate, "previoushosts"));
     let repicks = policy.get("host_selection_retry_max_attempts").integer();
@@ -314,6 +317,7 @@ fn retries(policy: &Node, system: &mut System) -> Option<Retry> {
     Some(Retry {
         retries: Some(policy.get("num_retries").integer().unwrap_or(1)),
         on: Some(conditions.outcomes(policy, system)?),
+        only_connects: conditions.are_only_connects(),
         backoff: policy::backoff(
             backoff.get("base_interval"),
             Some(backoff.get("max_interval")),

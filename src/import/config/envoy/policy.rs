@@ -2,7 +2,7 @@
 
 use crate::config::document::Node;
 use crate::config::proxies::routes::Layers;
-use crate::notation::{self, FlowMap, MAX_COUNT, digits, duration};
+use crate::notation::{self, FlowMap, MAX_COUNT, Words, digits, duration};
 use crate::system::{Origin, Slot, Sourced, System};
 
 /// What a route sets.
@@ -23,6 +23,8 @@ pub(crate) struct Retry {
     pub preset: &'static str,
     pub retries: Option<u32>,
     pub on: Option<String>,
+    /// Whether it retries nothing but failed connections.
+    pub only_connects: bool,
     pub backoff: Option<String>,
     pub repicks: Option<u32>,
     pub origin: Origin,
@@ -49,10 +51,32 @@ impl Retry {
             preset,
             retries: None,
             on: None,
+            only_connects: false,
             backoff: None,
             repicks: None,
             origin,
         }
+    }
+
+    fn keys(&self, limits: &Limits) -> FlowMap {
+        let attempts = self.retries.map(notation::attempts);
+        if self.preset == "envoy" && self.only_connects {
+            // HAProxy's preset is the one that never sends a request twice. All else is set as in Envoy.
+            let usual_backoff = notation::exponential("25ms", None, Some("250ms"));
+            let usual_budget = budget(0.0, RETRIES_AT_A_TIME);
+            return FlowMap::new("preset", "haproxy")
+                .with_some("attempts", attempts)
+                .with("backoff", self.backoff.as_ref().unwrap_or(&usual_backoff))
+                .with("jitter", "full")
+                .with("repicks", self.repicks.unwrap_or(0))
+                .with("budget", limits.budget.as_ref().unwrap_or(&usual_budget));
+        }
+        FlowMap::new("preset", self.preset)
+            .with_some("attempts", attempts)
+            .with_some("retry_on", self.on.as_ref())
+            .with_some("backoff", self.backoff.as_ref())
+            .with_some("repicks", self.repicks)
+            .with_some("budget", limits.budget.as_ref())
     }
 }
 
@@ -62,12 +86,7 @@ impl Policy {
             Sourced::new(format!("timeout: {}", time.value), time.origin.clone())
         };
         let retry = |retry: &Retry| {
-            let keys = FlowMap::new("preset", retry.preset)
-                .with_some("attempts", retry.retries.map(notation::attempts))
-                .with_some("retry_on", retry.on.as_ref())
-                .with_some("backoff", retry.backoff.as_ref())
-                .with_some("repicks", retry.repicks)
-                .with_some("budget", limits.budget.as_ref());
+            let keys = retry.keys(limits);
             Sourced::new(format!("retry: {keys}"), retry.origin.clone())
         };
         let hedge = |(retry, delay): (&Retry, &Sourced<String>)| {
@@ -103,6 +122,16 @@ pub(crate) fn backoff(base: &Node, max: Option<&Node>) -> Option<String> {
     let max = max.and_then(super::nanos).unwrap_or(10.0 * base).max(base);
     let max = duration(max);
     Some(notation::exponential(&duration(base), None, Some(&max)))
+}
+
+/// Doubts a connect timeout other than the `usual` one, which the presets have.
+pub(crate) fn doubt_connect_timeout(node: &Node, usual: &str, system: &mut System) {
+    if super::time(node).is_none_or(|time| time.value != usual) {
+        let text = format!(
+            "this connect timeout has no counterpart: the preset's is {usual}, which matters if a machine is lost or cut off"
+        );
+        system.doubt_if_set(node, text);
+    }
 }
 
 /// How requests use connections.
@@ -160,10 +189,15 @@ pub(crate) const UNAVAILABLE: &str = "unavailable";
 const ERROR: &str = "error";
 const CONFLICT: &str = "conflict";
 
+/// The conditions under which no server has got the request.
+const UNSENT: Words = Words("connect-failure refused-stream reset-before-request");
+
 /// The failures after which a proxy retries.
 #[derive(Default)]
 pub(crate) struct Conditions {
     outcomes: Vec<&'static str>,
+    /// Whether `unavailable` is among them also for a request that was sent.
+    resends: bool,
     /// Those that no outcome of a model stands for.
     others: Vec<String>,
 }
@@ -177,7 +211,7 @@ impl Conditions {
                 "5xx" => &[TIMEOUT, REJECTED, UNAVAILABLE, ERROR],
                 "gateway-error" => &[TIMEOUT, REJECTED, UNAVAILABLE],
                 "reset" => &[TIMEOUT, UNAVAILABLE],
-                "connect-failure" | "refused-stream" | "reset-before-request" => &[UNAVAILABLE],
+                name if UNSENT.has(name) => &[UNAVAILABLE],
                 "unavailable" | "cancelled" => &[UNAVAILABLE],
                 "resource-exhausted" | "envoy-ratelimited" => &[REJECTED],
                 "internal" => &[ERROR],
@@ -188,9 +222,20 @@ impl Conditions {
                     &[]
                 }
             };
+            conditions.resends |= outcomes.contains(&UNAVAILABLE) && !UNSENT.has(name);
             conditions.outcomes.extend(outcomes);
         }
         conditions
+    }
+
+    /// Whether they name failed connections, but not those that break.
+    pub(crate) fn spare_broken(&self) -> bool {
+        self.outcomes.contains(&UNAVAILABLE) && !self.resends
+    }
+
+    /// Whether they name nothing but failed connections.
+    pub(crate) fn are_only_connects(&self) -> bool {
+        self.spare_broken() && self.outcomes.iter().all(|it| *it == UNAVAILABLE)
     }
 
     /// Adds answers of the callee. In a model, a handler that fails returns 500, and a full server 503 or 429.

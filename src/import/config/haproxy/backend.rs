@@ -4,9 +4,11 @@ use super::servers::{self, Line};
 use super::{MILLIS, SOFTWARE, Section};
 use crate::config::files::Files;
 use crate::config::parts::Backend;
+use crate::config::proxies::RETRIES_BROKEN;
 use crate::config::proxies::directives::{Directive, Scope, unread};
 use crate::config::proxies::group::{self, Group, Method};
 use crate::notation::{self, FlowMap, MAX_COUNT, duration};
+use crate::system::checks::{CheckKind, ONLY_CONNECTS};
 use crate::system::{Addition, CallSettings, Origin, Paths, Route, Slot, Sourced, System};
 use std::collections::BTreeSet;
 
@@ -83,6 +85,10 @@ pub(super) fn add(
         let text =
             "`timeout server` limits inactivity; in the model it limits the whole response time";
         system.note_at(directive.node, text);
+    }
+    if let Some((_, directive)) = scope.time("timeout connect", MILLIS, system) {
+        let text = "`timeout connect` has no counterpart: a call to a machine that is lost or cut off waits as without it";
+        system.doubt_at(directive.node, text);
     }
     Some(route)
 }
@@ -183,10 +189,11 @@ fn health_checks(lines: &[Line<'_>], scope: &Scope<'_>, service: &str, system: &
         checks.rise,
     );
     let path = checked_path(scope);
-    system.service(service).set_check(keys, path, node.origin());
+    system
+        .service(service)
+        .set_check(CheckKind::Proxy, keys, path, node.origin());
     if path.is_none() {
-        let text = "a check that only connects passes a frozen process; in the model, a paused instance fails it";
-        system.note_at(node, text);
+        system.doubt_at(node, ONLY_CONNECTS);
     }
 }
 
@@ -268,7 +275,13 @@ fn retries(group: &Group<'_>, scope: &Scope<'_>, route: &mut Route, system: &mut
         route.retry_of_writes = Some(Sourced::new(format!("retry: {keys}"), directive.origin()));
     }
     // The preset retries refused connections, and `retry_on` also those that break.
-    let retries_broken = conditions.is_some_and(|it| it.words.contains(&"empty-response"));
+    let retries_broken = conditions.is_some_and(|it| {
+        it.words.contains(&"empty-response") || it.words.contains(&"all-retryable-errors")
+    });
+    let is_mixed = on.contains(&"unavailable") && on.iter().any(|it| *it != "unavailable");
+    if let Some(conditions) = conditions.filter(|_| is_mixed && !retries_broken) {
+        system.doubt_at(conditions.node, RETRIES_BROKEN);
+    }
     let on =
         notation::outcome_list(on.into_iter()).filter(|on| retries_broken || on != "[unavailable]");
     let text = format!("retry: {}", keys.with_some("retry_on", on));

@@ -3,7 +3,8 @@
 use super::Workload;
 use super::objects::Objects;
 use crate::config::document::Node;
-use crate::notation::{Words, units};
+use crate::notation::{FlowMap, Words, units};
+use crate::system::checks::GRPC_HEALTH_PATH;
 use crate::system::roles::is_monitoring;
 
 /// The template of an object's pods, or the pod that it is itself.
@@ -168,24 +169,30 @@ pub(super) fn startup<'a>(workload: &Workload<'a>) -> Option<(u32, &'a Node)> {
     longest
 }
 
-/// A probe, with Kubernetes' defaults.
-pub(super) fn probe<'a>(container: &'a Node, kind: &str) -> Option<(String, &'a Node)> {
-    let probe = container.get(kind);
+/// The keys of a probe, with Kubernetes' defaults.
+pub(super) fn probe_keys(probe: &Node) -> FlowMap {
     // For the API server, 0 is the same as nothing.
-    let whole = |key: &str, default: u32| {
+    let [interval, timeout, failures] = ["periodSeconds", "timeoutSeconds", "failureThreshold"]
+        .map(|key| probe.get(key).integer().filter(|it| *it > 0));
+    FlowMap::new("interval", format!("{}s", interval.unwrap_or(10)))
+        .with("timeout", format!("{}s", timeout.unwrap_or(1)))
+        .with("failures", failures.unwrap_or(3))
+}
+
+/// The path that a probe asks for, if it sends a request.
+pub(super) fn probed_path(probe: &Node) -> Option<String> {
+    let http = probe.get("httpGet");
+    if http.exists() {
+        Some(format!(
+            "/{}",
+            http.get("path").str().trim_start_matches('/')
+        ))
+    } else {
         probe
-            .get(key)
-            .integer()
-            .filter(|it| *it > 0)
-            .unwrap_or(default)
-    };
-    let text = format!(
-        "{{interval: {}s, timeout: {}s, failures: {}}}",
-        whole("periodSeconds", 10),
-        whole("timeoutSeconds", 1),
-        whole("failureThreshold", 3),
-    );
-    probe.exists().then_some((text, probe))
+            .get("grpc")
+            .exists()
+            .then(|| GRPC_HEALTH_PATH.to_owned())
+    }
 }
 
 /// How long a pod continues to serve after it was asked to stop, and when it is killed.

@@ -1,11 +1,12 @@
 //! Makes services of workloads: their instances, their autoscaler, and what their pods are like.
 
 use super::autoscale::Scaler;
-use super::pods::{self, containers, image, main_container, probe, shutdown, startup};
+use super::pods::{self, containers, image, main_container, shutdown, startup};
 use super::{DEFAULTS, Objects, Workload, variables};
 use crate::config::document::Node;
 use crate::config::files::{Container, Files, Network, Program, Version};
 use crate::notation::Words;
+use crate::system::checks::CheckKind;
 use crate::system::roles::add_role;
 use crate::system::{Origin, Service, Sourced, System};
 use std::collections::BTreeMap;
@@ -215,14 +216,19 @@ impl Workload<'_> {
         service.placement.memory =
             bytes.map(|(bytes, node)| node.declares(crate::config::memory::written(bytes as u64)));
         // A container that does not run is unready, with or without a probe.
-        let (discovery, origin) = match probe(main, "readinessProbe") {
-            Some((probe, node)) => (format!("{{readiness: {probe}}}"), node.origin()),
-            None => ("{}".to_owned(), Origin::Default(DEFAULTS.into())),
-        };
-        service.set("discovery", format!("{{kubernetes: {discovery}}}"), origin);
-        if let Some((probe, node)) = probe(main, "livenessProbe") {
-            service.set("liveness", probe, node.origin());
-        }
+        service.set(
+            "discovery",
+            "{kubernetes: {}}",
+            Origin::Default(DEFAULTS.into()),
+        );
+        add_probe(
+            name,
+            CheckKind::Readiness,
+            main.get("readinessProbe"),
+            system,
+        );
+        add_probe(name, CheckKind::Liveness, main.get("livenessProbe"), system);
+        let service = system.service(name);
         if let Some((text, node)) = shutdown(self) {
             service.set("shutdown", text, node.origin());
         }
@@ -260,6 +266,17 @@ impl Workload<'_> {
             let origin = declared(&format!("a {kind} without a persistent volume"));
             service.set_stateless(image(self).unwrap_or_default(), origin);
         }
+    }
+}
+
+fn add_probe(service: &str, kind: CheckKind, probe: &Node, system: &mut System) {
+    if probe.get("tcpSocket").exists() {
+        let text = "a `tcpSocket` probe passes as long as the process exists, even if that is paused: the model needs none";
+        probe.dismiss("periodSeconds timeoutSeconds failureThreshold successThreshold");
+        system.note_at(probe, text);
+    } else if probe.exists() {
+        let (keys, path) = (pods::probe_keys(probe), pods::probed_path(probe));
+        (system.service(service)).set_check(kind, keys, path.as_deref(), probe.origin());
     }
 }
 

@@ -166,27 +166,23 @@ impl Ingress<'_> {
         let on = nginx::outcomes(conditions.text().unwrap_or("error timeout"));
         if let Some(on) = on.filter(|_| tries.value != 1) {
             // Its balancer allows one more try each time, so an instance may get several (`balancer.lua`).
-            let retry = |on: Option<String>| {
-                let keys = FlowMap::new("preset", "nginx")
-                    .with_some(
-                        "attempts",
-                        (tries.value > 0).then_some(tries.value.min(100)),
-                    )
-                    .with_some("retry_on", on)
-                    .with("once_per_instance", false);
-                let origin = if conditions.exists() {
-                    conditions.origin()
-                } else {
-                    tries.origin.clone()
-                };
-                Sourced::new(format!("retry: {keys}"), origin)
+            let attempts = (tries.value > 0).then_some(tries.value.min(100));
+            let origin = if conditions.exists() {
+                conditions.origin()
+            } else {
+                tries.origin
             };
             let repeats_writes = conditions.str().contains("non_idempotent")
                 || self.setting("retry-non-idempotent").is_true();
-            if !repeats_writes && on.contains("unavailable") {
-                target.retry_of_writes = Some(retry(Some("[unavailable]".into())));
+            if !repeats_writes {
+                let retry = nginx::retry_of_unsent(on.contains("unavailable"), attempts, false);
+                target.retry_of_writes = Some(Sourced::new(retry, origin.clone()));
             }
-            layers.push((Slot::Retry, retry(conditions.exists().then_some(on))));
+            let keys = FlowMap::new("preset", "nginx")
+                .with_some("attempts", attempts)
+                .with_some("retry_on", conditions.exists().then_some(on))
+                .with("once_per_instance", false);
+            layers.push((Slot::Retry, Sourced::new(format!("retry: {keys}"), origin)));
         }
         let timeout = self
             .whole("proxy-read-timeout", system)

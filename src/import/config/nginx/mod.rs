@@ -9,7 +9,7 @@ mod syntax;
 mod upstream;
 
 pub(super) use includes::join;
-pub(super) use pass::outcomes;
+pub(super) use pass::{outcomes, retry_of_unsent};
 pub(super) use syntax::{is_typical, parse};
 
 use super::document::Node;

@@ -11,6 +11,12 @@ use crate::system::{Addition, CallSettings, Paths, Route, Slot, Sourced, System}
 /// What the preset `nginx` retries, and counts against a server.
 const USUAL: &str = "[unavailable, timeout]";
 
+/// The default of `proxy_connect_timeout`.
+const CONNECT_TIMEOUT_NS: f64 = 60e9;
+
+/// The most attempts that a model allows, which stands for no limit.
+const MAX_ATTEMPTS: u32 = 100;
+
 /// A `proxy_pass`, or that of another protocol.
 pub(super) struct Pass<'a> {
     /// The start of the names of its settings: `proxy`, `grpc`, …
@@ -92,6 +98,13 @@ impl<'a> Pass<'a> {
         );
         let timeout = self.scope.time(&self.name(name), SECONDS, system);
         let origin = timeout.map_or(by_default(), |(_, directive)| directive.origin());
+        if let Some((_, directive)) = timeout.filter(|(time, _)| *time != CONNECT_TIMEOUT_NS) {
+            let text = format!(
+                "`{}` has no counterpart: a call to a machine that is lost or cut off waits for this timeout instead",
+                self.name("connect_timeout")
+            );
+            system.doubt_at(directive.node, text);
+        }
         let timeout = timeout.map_or(default, |(time, _)| time);
         settings.timeout(Slot::AttemptTimeout, Some(duration(timeout)), origin);
         let mut route = Route::new(self.paths(&address), settings);
@@ -159,7 +172,7 @@ impl<'a> Pass<'a> {
             None if self.is_stream => vec!["unavailable"],
             None => vec!["unavailable", "timeout"],
         };
-        let mut attempts = tries.map(|(tries, _)| tries.min(100));
+        let mut attempts = tries.map(|(tries, _)| tries.min(MAX_ATTEMPTS));
         let servers = upstream.group.servers.len() as u32;
         if servers < 2 || attempts == Some(1) {
             return Vec::new();
@@ -170,7 +183,7 @@ impl<'a> Pass<'a> {
             if timeouts < 2 {
                 on.retain(|kind| *kind != "timeout");
             } else if on.contains(&"timeout") && timeouts < attempts.unwrap_or(servers) {
-                attempts = Some(timeouts.min(100));
+                attempts = Some(timeouts.min(MAX_ATTEMPTS));
             }
             let text = format!(
                 "`{}` only keeps further attempts from starting: the model counts the timeouts that fit into it, \
@@ -183,24 +196,40 @@ impl<'a> Pass<'a> {
             .or(tries.map(|(_, one)| one))
             .or(window.map(|(_, one)| one));
         let origin = declared.map_or(by_default(), Directive::origin);
-        let layer = |on: &[&str]| {
-            let on = outcome_list(on.iter().copied())?;
-            let keys = FlowMap::new("preset", "nginx").with_some("attempts", attempts);
-            let keys = keys.with_some("retry_on", Some(on).filter(|on| on != USUAL));
-            Some(Sourced::new(format!("retry: {keys}"), origin.clone()))
+        let unsent = retry_of_unsent(on.contains(&"unavailable"), attempts, true);
+        let layer = match outcome_list(on.iter().copied()) {
+            // Once a connection is open, it stays with its server.
+            Some(_) if self.is_stream => Some(unsent.clone()),
+            Some(on) => {
+                let keys = FlowMap::new("preset", "nginx").with_some("attempts", attempts);
+                let keys = keys.with_some("retry_on", Some(on).filter(|on| on != USUAL));
+                Some(format!("retry: {keys}"))
+            }
+            None => None,
         };
-        route
-            .settings
-            .layers
-            .extend(layer(&on).map(|layer| (Slot::Retry, layer)));
-        // A POST goes to the next server only if the one before never got it.
+        if let Some(layer) = layer {
+            route.settings.add(Slot::Retry, layer, origin.clone());
+        }
         if !conditions.is_some_and(|one| one.words.contains(&"non_idempotent")) {
-            let once = Sourced::new("retry: {attempts: 1}".to_owned(), origin.clone());
-            let unsent = on.iter().find(|kind| **kind == "unavailable");
-            route.retry_of_writes = unsent.map_or(Some(once), |kind| layer(&[kind]));
+            route.retry_of_writes = Some(Sourced::new(unsent, origin));
         }
         on
     }
+}
+
+/// The retry of a POST, which goes to the next server only if the one before never got it. HAProxy's preset has that rule.
+pub(crate) fn retry_of_unsent(
+    retries_errors: bool,
+    attempts: Option<u32>,
+    once_per_instance: bool,
+) -> String {
+    if !retries_errors {
+        return "retry: {attempts: 1}".to_owned();
+    }
+    let keys = FlowMap::new("preset", "haproxy")
+        .with("attempts", attempts.unwrap_or(MAX_ATTEMPTS))
+        .with_some("once_per_instance", once_per_instance.then_some(true));
+    format!("retry: {keys}")
 }
 
 /// The service at an address.

@@ -36,7 +36,7 @@ fn the_changed_file_gives_the_model_that_was_simulated() {
     for sets in [
         &retry("attempts: 2"),
         &retry("attempts: 3, repicks: 3"),
-        &retry("attempts: 3, retry_on: [unavailable]"),
+        &retry("attempts: 3, retry_on: [timeout, unavailable]"),
         &retry("attempts: 3, budget: {envoy: {share: 0%, min_concurrency: 100}}"),
         &retry("attempts: 3, budget: {envoy: {share: 20%, min_concurrency: 3}}"),
         &retry("attempts: 5, backoff: {exponential: {initial: 100ms, max: 1s}}"),
@@ -73,6 +73,8 @@ fn what_envoy_would_do_differently_is_not_written() {
         // It has no limit on retries, and lies outside the timeout.
         "policies.to-api.retry={attempts: 3}",
         "policies.to-api.retry={preset: envoy}",
+        // Only `reset` retries a connection that breaks, and that retries timeouts, too.
+        "policies.to-api.before_1={retry: {preset: envoy, retry_on: [unavailable]}}",
         // It compares all instances.
         "services.api.balancer=least_requests",
     ] {

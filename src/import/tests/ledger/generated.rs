@@ -7,7 +7,7 @@ const CASES: u64 = 150;
 
 const NAMES: [&str; 6] = ["web", "api", "api-2", "db", "kafka", "null"];
 const IMAGE: &str = "<shop/app|shop/app|postgres:17|redis|rabbitmq:4|apache/kafka|nginx|node:22>";
-const PROBE: &str = "{tcpSocket: {port: 80}, <|periodSeconds: <1|10|3600>,> <|timeoutSeconds: <1|30|600>,> \
+const PROBE: &str = "{exec: {command: [check]}, <|periodSeconds: <1|10|3600>,> <|timeoutSeconds: <1|30|600>,> \
     <|failureThreshold: <1|30|10000>,> <|initialDelaySeconds: <0|5|900>>}";
 const CONTAINER: &str = "image: 'IMAGE', <|readinessProbe: PROBE,> <|livenessProbe: PROBE,> <|startupProbe: PROBE,> \
     <|lifecycle: {preStop: {sleep: {seconds: <0|1>}}},> <|command: [gunicorn, -w, '<1|64>'],> \

@@ -53,6 +53,37 @@ fn what_is_not_set_is_envoys_default() {
 }
 
 #[test]
+fn a_retry_of_failed_connections_sends_no_request_twice() {
+    let right = "{preset: haproxy, attempts: 2, backoff: {exponential: {initial: 25ms, max: 250ms}}, jitter: full, \
+                 repicks: 0, budget: {envoy: {share: 0%, min_concurrency: 3}}}";
+    let only_connects = retry("retry_on: 'connect-failure,refused-stream'", "");
+    assert_eq!(only_connects.as_deref(), Some(right));
+    for (conditions, is_doubted) in [
+        ("connect-failure,internal", true),
+        ("connect-failure,5xx", false),
+    ] {
+        let (model, _) = envoy(
+            "",
+            &format!("retry_policy: {{retry_on: '{conditions}'}}"),
+            "",
+        );
+        assert_eq!(
+            model.contains("no exact counterpart"),
+            is_doubted,
+            "{model}"
+        );
+    }
+}
+
+#[test]
+fn a_connect_timeout_is_a_doubt_unless_the_preset_has_it() {
+    for (time, is_doubted) in [("0.25s", true), ("5s", false)] {
+        let (model, _) = envoy("", "", &format!("connect_timeout: {time}"));
+        assert_eq!(model.contains("connect timeout"), is_doubted, "{model}");
+    }
+}
+
+#[test]
 fn conditions_of_retries_become_outcomes() {
     for (policy, outcomes) in [
         (
@@ -71,7 +102,7 @@ fn conditions_of_retries_become_outcomes() {
             "rejected_by_callee, error",
         ),
         (
-            "retry_on: connect-failure, retriable_status_codes: [500]",
+            "retry_on: cancelled, retriable_status_codes: [500]",
             "unavailable",
         ),
     ] {

@@ -174,7 +174,7 @@ fn a_write_is_sent_again_only_if_no_server_got_it() {
     let (model, _) = imported(&[("t.json", &spans), ("ingress.yaml", &ingress("api", &[]))]);
     has(
         layers(&model, "target: api.POST_orders")[0],
-        &["retry_on: [unavailable]"],
+        &["retry: {preset: haproxy, attempts: 3}"],
     );
     lacks(layers(&model, "target: api.GET_items")[0], "retry_on");
 }

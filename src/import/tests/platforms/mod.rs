@@ -3,6 +3,7 @@
 mod compose;
 mod keda;
 mod kubernetes;
+mod probes;
 mod rollouts;
 mod secrets;
 mod unread;

@@ -56,3 +56,10 @@ fn a_check_of_a_traced_path_runs_its_endpoint() {
         &[&format!("{{assumed: {AT_ONCE}, or:")],
     );
 }
+
+#[test]
+fn what_haproxy_does_while_it_connects_is_a_doubt() {
+    let (model, _) = imported(&[("haproxy.cfg", &haproxy("timeout connect 2s"))]);
+    let (_, doubts) = model.split_once("\ndoubts:\n").unwrap();
+    has(doubts, &["`timeout connect`", "a check that only connects"]);
+}

@@ -205,6 +205,9 @@ fn unsupported_settings_are_noted() {
     let told = "nginx.conf: not read, and may change the results (line): `keepalive_timeout` (2), \
                 `proxy_connect_timeout` (5)";
     assert!(notes.contains(told), "{notes}");
+    let by_default = nginx.replace("proxy_connect_timeout", "proxy_read_timeout");
+    let (model, _) = imported(&[("nginx.conf", &by_default)]);
+    has(&model, &["`proxy_connect_timeout` has no counterpart"]);
     let compose = "
 services:
   web:

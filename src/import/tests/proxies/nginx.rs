@@ -160,7 +160,7 @@ fn balancers_are_those_of_its_modules() {
     let (model, _) = imported(&[("nginx.conf", &stream)]);
     has(
         &model,
-        &["per_connection", "retry_on: [unavailable]", "timeout: 600s"],
+        &["per_connection", "preset: haproxy", "timeout: 600s"],
     );
 }
 

@@ -59,7 +59,10 @@ fn users_enter_through_the_proxy_and_take_the_route_of_their_path() {
     assert_eq!(timeout("app.GET_export_all"), Some("timeout: 300s"));
     assert_eq!(timeout("app.GET_items_id"), Some("timeout: 1s"));
     // nginx sends a POST to a second server only if the first never got it.
-    assert!(layers(&model, "app.POST_orders")[0].contains("retry_on: [unavailable]"));
+    assert_eq!(
+        layers(&model, "app.POST_orders")[0],
+        "retry: {preset: haproxy, attempts: 100, once_per_instance: true}"
+    );
     has(&notes, &["nginx: no trace shows this proxy"]);
     let files = files.map(|(name, text)| (name, text.as_bytes()));
     for measured in run(&files).unwrap().measured {

@@ -208,13 +208,11 @@ impl Traffic<'_> {
 
     fn note_pool(&self, pool: &Node, system: &mut System) {
         let connections = pool.at("tcp.maxConnections");
-        let mut reasons = vec![
-            ("tcp.connectTimeout", "connecting takes no time in a model"),
-            (
-                "http.maxRequestsPerConnection",
-                "a model's connections cost nothing",
-            ),
-        ];
+        policy::doubt_connect_timeout(pool.at("tcp.connectTimeout"), "10s", system);
+        let mut reasons = vec![(
+            "http.maxRequestsPerConnection",
+            "a model's connections cost nothing",
+        )];
         if self.protocol == Protocol::Http2 {
             let why = "with HTTP/2 one connection carries all requests";
             reasons.extend([

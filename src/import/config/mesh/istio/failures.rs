@@ -25,7 +25,7 @@ pub(super) fn retries(node: &Node, system: &mut System) -> Policy {
         return policy;
     };
     policy.attempt_timeout = time(each);
-    let mut on = None;
+    let (mut on, mut only_connects) = (None, false);
     if !named.str().is_empty() {
         let all = named.str().split(',').map(str::trim);
         let (codes, mut names): (Vec<_>, Vec<_>) =
@@ -37,6 +37,7 @@ pub(super) fn retries(node: &Node, system: &mut System) -> Policy {
         let mut conditions = Conditions::named(&names.join(","));
         conditions.add_statuses(codes.into_iter());
         on = conditions.outcomes(named, system);
+        only_connects = conditions.are_only_connects();
         if on.is_none() {
             return policy;
         }
@@ -45,6 +46,7 @@ pub(super) fn retries(node: &Node, system: &mut System) -> Policy {
     policy.retry = Some(Retry {
         retries: Some(count),
         on,
+        only_connects,
         backoff: policy::backoff(node.get("backoff"), None),
         repicks: avoids
             .exists()

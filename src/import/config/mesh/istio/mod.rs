@@ -151,7 +151,8 @@ impl<'a> Istio<'a> {
         if let Some(retry) = &mut policy.retry {
             // A port with HTTP/2 nearly always serves gRPC, unlike one that only the sidecars upgrade.
             let is_grpc = self.cluster.protocol(service) == Some(Protocol::Http2);
-            if is_grpc || system.service(service).get("external").is_some() {
+            if is_grpc && !retry.only_connects || system.service(service).get("external").is_some()
+            {
                 failures::sees_crashes(retry);
             } else {
                 failures::behind_sidecar(retry);
