@@ -390,11 +390,10 @@ impl Network {
         })
     }
 
-    /// Draws the time there and back without faults.
-    fn round_trip(&self, from: Location, to: Location, key: u64) -> Duration {
-        let mut bits = Keyed::new(key);
-        let mut draw = |path: PathId| self.paths[path as usize].latency.sample(&mut bits);
-        draw(self.path(from, to)).saturating_add(draw(self.path(to, from)))
+    /// The mean time there and back of messages that arrive, which TCP's smoothed estimate tends to.
+    fn smoothed_round_trip(&self, one: Location, other: Location) -> Duration {
+        let both = [self.mean_transit(one, other), self.mean_transit(other, one)];
+        Duration::from_nanos_f64(both.iter().map(|it| it.latency_ns).sum())
     }
 
     /// A fault that partitions the network.

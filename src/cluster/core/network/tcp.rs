@@ -3,7 +3,7 @@
 //! Each message is a single segment on an open connection of its own, and counts as in transit while it waits. The limits
 //! are Linux's defaults, and `benches/servers/tcp.py` measures the schedule.
 //!
-//! No ACK is lost, and only gRPC's subchannels have a handshake with SYN backoff.
+//! No ACK is lost, and only gRPC's subchannels and proxies have a handshake with SYN backoff.
 
 use super::location::Location;
 use crate::core::id::SegmentId;
@@ -104,13 +104,13 @@ impl Core {
         arrival: Event,
         key: u64,
     ) {
-        let round_trip = self.network.round_trip(connection.from, connection.to, key);
+        let round_trip = (self.network).smoothed_round_trip(connection.from, connection.to);
         let segment = Segment {
             connection,
             arrival,
             key,
             sent: self.now,
-            first_rto: MIN_RTO.saturating_add(round_trip),
+            first_rto: MIN_RTO.saturating_add(round_trip).min(MAX_RTO),
         };
         if let Some((root, fault)) = segment.root().zip(connection.fault) {
             self.retransmissions.delayed_by.insert(root, fault);
