@@ -91,7 +91,7 @@ impl World {
             core,
         };
         world.each_station(|station, core| station.start(core));
-        world.core.schedule_all(model);
+        (world.core).schedule_all(model, |core| world.groups.start_replicas(core));
         if model.has_limited_nodes() {
             // Callers know from the start which instances have no node.
             world.dispatch_notices();

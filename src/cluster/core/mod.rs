@@ -357,10 +357,12 @@ impl Core {
         core
     }
 
-    /// Schedules the first events of faults and workloads, after those of the stations.
-    pub(crate) fn schedule_all(&mut self, model: &Model) {
+    /// Schedules the first events of faults and workloads, after those of the stations. What `start_protocols` schedules
+    /// at the start meets a fault at the start.
+    pub(crate) fn schedule_all(&mut self, model: &Model, start_protocols: impl FnOnce(&mut Self)) {
         self.start_nodes();
         self.schedule_faults();
+        start_protocols(self);
         self.start_workloads(model);
     }
 

@@ -185,18 +185,18 @@ impl Groups {
             WaitsFor::Entry(entry) => drop(state.proposed.remove(&entry)),
         }
     }
-}
 
-impl Station for Groups {
     /// Every replica starts with the first event.
-    fn start(&mut self, core: &mut Core) {
+    pub(crate) fn start_replicas(&self, core: &mut Core) {
         for id in self.replicas.ids() {
             let instance = Address::Instance(self.instance(id));
             let timer = crate::events::Timer::Group(Timer::Start);
             core.set_timer(Instant::ZERO, instance, timer);
         }
     }
+}
 
+impl Station for Groups {
     /// A replica keeps what it has forced to its disk, and nothing else.
     fn crashed(&mut self, core: &mut Core, instance: SlotId) {
         let id = core.instances[instance].replica;

@@ -56,7 +56,12 @@ impl CauseTracker {
                 ChainId::EMPTY if root.call == CallId::NONE => self.single(Link::Unknown),
                 ChainId::EMPTY => {
                     let (edge, why) = (core.edge_of(root.call), core.disturbed_by(id, false));
-                    self.single(Link::Travelling { edge, why })
+                    // TCP is still resending what a fault has lost.
+                    if core.retransmissions.delayed_by.contains_key(&id) {
+                        self.single(Link::Lost { edge, why })
+                    } else {
+                        self.single(Link::Travelling { edge, why })
+                    }
                 }
                 chain => chain,
             };

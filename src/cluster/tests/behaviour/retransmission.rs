@@ -51,10 +51,7 @@ fn a_fault_resends_by_default_as_a_link_does() {
 fn the_delay_is_due_to_the_fault_even_after_its_end() {
     let log = call("1500ms", GAP);
     let why = RootCause::Fault(0);
-    assert_eq!(
-        log.causes[0].1.last(),
-        Some(&Link::Travelling { edge: 1, why })
-    );
+    assert_eq!(log.causes[0].1.last(), Some(&Link::Lost { edge: 1, why }));
 }
 
 #[test]

@@ -58,13 +58,13 @@ fn all_faults() {
             from: None,
             to: Some(Place::Zone(0)),
             ratio: 1.0,
-            tcp_timeout: None
+            tcp_timeout: Some(ms(924_600))
         }
     );
     assert_eq!(
         read("partition: {groups: [[a, b-1], [service:s]]}"),
         FaultKind::Partition {
-            tcp_timeout: None,
+            tcp_timeout: Some(ms(924_600)),
             groups: vec![
                 vec![Place::Zone(0), Place::Node(1, 0)],
                 vec![Place::Service(0)]

@@ -49,7 +49,7 @@ fn requests_that_are_lost_for_ever_do_not_prolong_a_burst() {
         "
 services: {s: {endpoints: {e: [{compute: 1ms}]}}}
 workloads: {u: {target: s.e, arrivals: {deterministic: {rate: 50/s}}}}
-faults: [{at: 20s, for: 5s, loss: {to: s, ratio: 100%}}]
+faults: [{at: 20s, for: 5s, loss: {to: s, ratio: 100%, retransmit: false}}]
 ",
     );
     let burst = rooted(&it, RootKind::Fault, "to s loss 100%", 1.0);

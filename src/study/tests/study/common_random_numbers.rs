@@ -23,7 +23,7 @@ fn setting(name: &str, sets: &[&str]) -> Setting {
 fn pairs_cut_the_variance_of_the_difference_at_least_five_times() {
     let settings = [
         setting("checkout", &[]),
-        setting("hasty", &["policies.reserve.timeout=30ms"]),
+        setting("hasty", &["policies.reserve.timeout=25ms"]),
     ];
     let names = ["availability", "latency.mean", "latency.p50", "latency.p99"];
     let plan = ComparePlan {
