@@ -13,7 +13,7 @@
 # The numbers are plausible, not measured.
 #
 # Try
-#   stormglass compare models/bad_config.yaml --scenario all --set 'config.pushes.0.rollback.mode={manual: {}}'
+#   stormglass compare models/bad_config.yaml --set 'config.pushes.0.rollback.mode={manual: {}}'
 #   stormglass run models/bad_config.yaml --set config.propagation.poll.interval=5s
 #   stormglass run models/bad_config.yaml --set 'config.propagation={watch: {latency: 100ms}}'
 #   stormglass run models/bad_config.yaml --set 'config.pushes.0.rollback.mode={manual: {}}'
@@ -55,5 +55,9 @@ config:
         detect: {latency: {p90: 400ms}, over: 20s}
         verify: {for: 10s, interval: 1s}
 
-scenarios:
-  canary: {set: {config.pushes.0.strategy: {canary: {share: 25%, for: 2m}}}}
+decisions:
+  rollout:
+    question: Should a config change go to a canary first?
+    today: all at once
+    options:
+      canary: {config.pushes.0.strategy: {canary: {share: 25%, for: 2m}}}

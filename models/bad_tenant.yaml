@@ -9,7 +9,7 @@
 # The numbers are invented. Each replication draws the shards anew.
 #
 # Try
-#   stormglass run models/bad_tenant.yaml --scenario all
+#   stormglass compare models/bad_tenant.yaml
 #   stormglass run models/bad_tenant.yaml --set services.api.instances=16      # one in 120
 name: bad-tenant
 run: {duration: 1m, warmup: 5s, seed: 1, replications: 8}
@@ -37,7 +37,11 @@ workloads:
   customers: {target: api.get, policy: client, keys: {count: 1000}, arrivals: {poisson: {rate: 200/s}}}
   flood: {target: api.export, arrivals: {poisson: {rate: 400/s}}}
 
-scenarios:
-  no_retry: {set: {policies.client.retry.attempts: 1}}
-  no_shards: {set: {services.api.balancer: random}}
-  fair: {set: {services.api.balancer: random, services.api.queue.discipline: fair}}
+decisions:
+  isolation:
+    question: What protects the other tenants from a noisy one?
+    today: shuffle shards
+    options:
+      no_retry: {policies.client.retry.attempts: 1}
+      no_shards: {services.api.balancer: random}
+      fair: {services.api.balancer: random, services.api.queue.discipline: fair}

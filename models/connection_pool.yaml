@@ -11,7 +11,7 @@
 # Oracle database: https://github.com/brettwooldridge/HikariCP/wiki/About-Pool-Sizing
 #
 # Try
-#   stormglass run models/connection_pool.yaml --scenario all        # the sizes below, side by side
+#   stormglass compare models/connection_pool.yaml                   # the sizes below, side by side
 #   stormglass run models/connection_pool.yaml --set services.shop.pools.db.size=100
 name: connection-pool
 run: {duration: 1m, warmup: 5s, seed: 1, replications: 5}
@@ -52,7 +52,11 @@ workloads:
 faults:
   - {at: 20s, for: 5s, slow: {service: db, factor: 5}}
 
-scenarios:
-  3 connections: {set: {services.shop.pools.db.size: 3}}
-  30 connections: {set: {services.shop.pools.db.size: 30}}
-  100 connections: {set: {services.shop.pools.db.size: 100}}
+decisions:
+  size:
+    question: How large should the connection pool be?
+    today: 8 connections
+    options:
+      3 connections: {services.shop.pools.db.size: 3}
+      30 connections: {services.shop.pools.db.size: 30}
+      100 connections: {services.shop.pools.db.size: 100}

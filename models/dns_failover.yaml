@@ -10,7 +10,7 @@
 # The numbers are invented.
 #
 # Try
-#   stormglass run models/dns_failover.yaml --scenario all
+#   stormglass compare models/dns_failover.yaml
 name: dns-failover
 run: {duration: 15m, warmup: 1m, seed: 1}
 slo: {availability: 85%}
@@ -38,8 +38,11 @@ workloads:
 faults:
   - {at: 2m, for: 25s, crash: {leader: db}}
 
-scenarios:
-  short_ttl: {set: {services.db.discovery.dns.ttl: 1s}}
-  short_lifetime: {set: {services.db.balancer.per_connection.lifetime: 1m}}
-  both: {set: {services.db.discovery.dns.ttl: 1s, services.db.balancer.per_connection.lifetime: 1m}}
-  close_on_error: {set: {services.db.balancer.per_connection.close_on_read_only: true}}
+decisions:
+  reconnect:
+    question: How should clients find the new primary?
+    options:
+      short_ttl: {services.db.discovery.dns.ttl: 1s}
+      short_lifetime: {services.db.balancer.per_connection.lifetime: 1m}
+      both: {services.db.discovery.dns.ttl: 1s, services.db.balancer.per_connection.lifetime: 1m}
+      close_on_error: {services.db.balancer.per_connection.close_on_read_only: true}

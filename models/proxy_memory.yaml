@@ -10,7 +10,7 @@
 # The numbers are invented.
 #
 # Try
-#   stormglass run models/proxy_memory.yaml --scenario all
+#   stormglass compare models/proxy_memory.yaml
 name: proxy-memory
 run: {duration: 3m, warmup: 10s, seed: 1}
 slo: {workloads: {shoppers: {availability: 99.9%}}}
@@ -38,6 +38,9 @@ workloads:
 faults:
   - {at: 1m, for: 1m, pause: {service: reports}}
 
-scenarios:
-  short_timeout: {set: {policies.upstream: [{timeout: 15s}]}}
-  bulkhead: {set: {policies.upstream: [{bulkhead: {max_concurrent: 200}}, {timeout: 60s}]}}
+decisions:
+  protection:
+    question: What keeps the proxy from running out of memory?
+    options:
+      short_timeout: {policies.upstream: [{timeout: 15s}]}
+      bulkhead: {policies.upstream: [{bulkhead: {max_concurrent: 200}}, {timeout: 60s}]}

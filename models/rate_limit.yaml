@@ -41,6 +41,10 @@ workloads:
 faults:
   - {at: 30s, for: 20s, surge: {workload: crawler, factor: 5}}
 
-scenarios:
-  no limit: {set: {policies.limited.rate_limit: null}}
-  governor: {set: {policies.limited.rate_limit.implementation: governor}}
+decisions:
+  limit:
+    question: Does the client's rate limit protect the database?
+    today: limit
+    options:
+      no limit: {policies.limited.rate_limit: null}
+      governor: {policies.limited.rate_limit.implementation: governor}

@@ -17,7 +17,7 @@
 # unbounded, and like most servers it also processes requests whose caller has given up.
 #
 # Try
-#   stormglass run models/which_breaker.yaml --scenario all          # the scenarios below, side by side
+#   stormglass compare models/which_breaker.yaml                     # the options below, side by side
 #   stormglass run models/which_breaker.yaml --scenario hystrix
 #   stormglass run models/which_breaker.yaml --set 'policies.guarded.circuit_breaker={window: {consecutive: 5}, open_for: 5s, implementation: failsafe}'
 #       # the crate `failsafe`, which does not limit the number of probes
@@ -63,8 +63,12 @@ workloads:
 faults:
   - {at: 1m, for: 70s, slow: {service: callee, factor: 25}}
 
-scenarios:
-  no breaker: {set: {policies.guarded.circuit_breaker: {window: {consecutive: 1000000}}}}
-  polly: {set: {policies.guarded.circuit_breaker: {preset: polly}}}
-  hystrix: {set: {policies.guarded.circuit_breaker: {preset: hystrix}}}
-  five in a row: {set: {policies.guarded.circuit_breaker: {window: {consecutive: 5}, open_for: 5s, half_open_calls: 1}}}
+decisions:
+  breaker:
+    question: Which circuit breaker suits us?
+    today: resilience4j
+    options:
+      no breaker: {policies.guarded.circuit_breaker: null}
+      polly: {policies.guarded.circuit_breaker: {preset: polly}}
+      hystrix: {policies.guarded.circuit_breaker: {preset: hystrix}}
+      five in a row: {policies.guarded.circuit_breaker: {window: {consecutive: 5}, open_for: 5s, half_open_calls: 1}}

@@ -11,6 +11,7 @@ use study::change::ChangeOutcome;
 #[command(mut_arg("format", Format::with_latex))]
 #[command(after_help = "\
 Examples:
+  stormglass compare orders.yaml --decision retries --format markdown
   stormglass compare shop.yaml shop-with-hedges.yaml
   stormglass compare shop.yaml --setting saga --setting xa --scenario 'bank down' --format markdown
   stormglass compare old.yaml new.yaml --under-faults --format markdown

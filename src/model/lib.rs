@@ -19,6 +19,7 @@ mod series;
 mod syntax;
 mod types;
 
+pub use language::decisions::{Decision, decisions};
 pub use language::doubts::{
     DOUBT, GUESSED_RATE, INCOMPLETE, OPEN_QUESTION, doubt_about_unreached, doubts,
 };
@@ -31,6 +32,7 @@ pub use language::file::{load, read, read_with};
 pub use language::load_level::{LoadLevel, unscaled_load_warnings};
 pub use language::policies::effective::effective_layers;
 pub use language::policies::element::CANCELS;
+pub use language::scenarios::frequency_text;
 pub use language::schema::{schema, schema_definitions};
 pub use language::services::balancer::BALANCER_SETTINGS;
 pub use language::settings::{Key, STEP, effective_value, forms_in_schema, keys_within, word};

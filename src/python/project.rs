@@ -50,9 +50,9 @@ impl Project {
             let mut mistakes = checked.result.errors;
             // As for the command, a scenario has to fit only when it is run.
             mistakes.retain(|it| {
-                !it.key
-                    .as_ref()
-                    .is_some_and(|key| key.starts_with("scenarios."))
+                !it.key.as_ref().is_some_and(|key| {
+                    key.starts_with("scenarios.") || key.starts_with("decisions.")
+                })
             });
             if mistakes.is_empty() {
                 return Ok(());

@@ -35,11 +35,8 @@ mod words;
 pub use capacity::designs::{designs_document, designs_files};
 pub use capacity::{capacity_document, capacity_files};
 pub use change::{change_document, change_files};
-pub use compare::latex::{ranking_latex, scenarios_latex};
-pub use compare::ranking::{ranking_charts, ranking_document, ranking_record, ranking_tables};
-pub use compare::scenarios::{
-    scenarios_charts, scenarios_document, scenarios_record, scenarios_tables,
-};
+pub use compare::decision::{Answered, decision_files, decisions_document};
+pub use compare::latex::decision_latex;
 pub use compare::{compare_document, compare_files};
 pub use explain::{chart::diagnosis_files, cures::cure_files, diagnosis::diagnosis_document};
 pub use media::chart::missing_character;

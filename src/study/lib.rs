@@ -52,7 +52,11 @@ pub use diagnosis::content::fix_table::*;
 pub use diagnosis::figure::Figure as IncidentFigure;
 pub use diagnosis::{diagnose, explain_and_diagnose};
 
+pub use record::consequences::{
+    Choice, Consequence, Consequences, Effect, PriceItem, Subject, TableColumn,
+};
 pub use trials::cache::ReplicationCache;
+
 pub use trials::changed::changed_paths;
 pub use trials::fairness::changes_conditions;
 pub use trials::knob::Knob;
@@ -77,7 +81,7 @@ pub use search::capacity::question::CapacityQuestion;
 pub use search::compare::{
     context::{DecisionContext, Described},
     ranking::{RankedSetting, Ranking},
-    scenarios::{PlannedRow, ScenarioTable, TableColumn, TableRow},
+    scenarios::{PlannedRow, RowRole, ScenarioTable, TableRow},
     timeline::SettingTimeline,
 };
 pub use search::review::{

@@ -32,8 +32,10 @@ pub struct CheckResult {
     pub warnings: Vec<Diagnostic>,
     /// The values that it does not know.
     pub assumptions: Vec<AssumedValue>,
-    /// The names of its scenarios.
+    /// The names of its scenarios, and then of the options of its decisions.
     pub scenarios: Vec<String>,
+    /// The names of its decisions.
+    pub decisions: Vec<String>,
     /// Where its instances run; only if that was requested.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub places: Vec<PlacedInstance>,
@@ -132,6 +134,7 @@ impl CheckResult {
         }
         let loaded = input.model(&project.sets)?;
         let scenarios = template.scenarios(&loaded)?;
+        let decisions = model::decisions(&loaded.sources)?;
         let assumed = |one: &model::Assumption| AssumedValue {
             paths: one.paths.clone(),
             assumed: one.assumed.clone(),
@@ -143,6 +146,7 @@ impl CheckResult {
         self.warnings = diagnostics(&all_warnings(&input, &loaded, &scenarios, &project.sets));
         self.assumptions = loaded.sources.assumptions().iter().map(assumed).collect();
         self.scenarios = scenarios.into_iter().map(|one| one.name).collect();
+        self.decisions = decisions.into_iter().map(|one| one.name).collect();
         if with_places {
             self.places = PlacedInstance::all(&loaded.model);
         }

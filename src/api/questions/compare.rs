@@ -1,19 +1,18 @@
 //! Several settings under the same random numbers, and what differs.
 
 use super::RankedComparison;
-use super::layout::ALL;
-use crate::project::{Input, ranges};
+use super::decision::{ALL, Decision};
+use crate::project::Input;
 use crate::request::request;
 use crate::values::values;
-use crate::{Answer, Destination, Error, ErrorKind, File, Job, Project, Question, Render};
+use crate::{Destination, Error, ErrorKind, File, Job, Project, Question, Render};
 use crate::{Set, Style, Variant, Written, limits};
 use itertools::{Itertools, chain};
 use model::{Loaded, Model};
 use schemars::JsonSchema;
 use serde::Serialize;
 use std::path::{Path, PathBuf};
-use study::Ranking;
-use study::assumptions::{Assumed, of_comparison};
+
 use study::change::Change;
 use study::compare::{ComparePlan, Comparison, Correction, Precision, Setting};
 
@@ -26,10 +25,13 @@ request! {
     /// Compares the model with others and with changed copies of itself, ranks them, and says which to take.
     #[cfg_attr(feature = "flags", command(group(clap::ArgGroup::new("grows").args(["precision", "under_faults"]))))]
     CompareRequest with flags {
+        /// Answer this decision of the model. Without anything else to compare, all its decisions are answered.
+        #[arg(value_name = "NAME", conflicts_with_all = ["setting", "under_faults"])]
+        decision: Option<String>,
         /// Compare the first model with a changed copy of itself; `;` separates several changes.
         #[arg(value_name = "[NAME:] PATH=VALUE")]
         with: Vec<Written<Variant>>,
-        /// Compare the model with this scenario of it, as a setting to choose from. The row without a fault is then
+        /// Compare the model with this option or scenario of it, as a setting to choose from. The row without a fault is then
         /// always there, and nothing unnamed is added.
         #[arg(value_name = "NAME", conflicts_with = "under_faults")]
         setting: Option<Vec<String>>,
@@ -174,6 +176,7 @@ impl CompareRequest {
         let usual = Self::default();
         let (why, unused) = if self.under_faults {
             let unused = vec![
+                ("decision", self.decision.is_some()),
                 ("setting", self.setting.is_some()),
                 ("scenario", !self.scenario.is_empty()),
                 ("replications", self.replications.is_some()),
@@ -186,6 +189,12 @@ impl CompareRequest {
             ("cannot be used with `under_faults`", unused)
         } else if self.tolerance != usual.tolerance {
             ("needs `under_faults`", vec![("tolerance", true)])
+        } else if self.decision.is_some() {
+            let unused = vec![
+                ("setting", self.setting.is_some()),
+                ("pairs_only", self.pairs_only),
+            ];
+            ("cannot be used with `decision`", unused)
         } else if self.pairs_only {
             let unused = vec![
                 ("setting", self.setting.is_some()),
@@ -213,7 +222,7 @@ impl CompareRequest {
             let scenarios = super::scenarios::as_variants(&inputs[0], sets)?;
             let variants = chain(values(&self.with), scenarios).collect();
             let wanted = wanted(&inputs, sets, variants, &self.settings);
-            self.job_of(inputs, wanted, None)?
+            self.job(inputs, vec![Decision::of_settings(wanted)], sets, None)?
         };
         Ok(job.map(|ranked| ranked.comparison))
     }
@@ -235,58 +244,6 @@ impl CompareRequest {
         };
         Ok((plan, stated.is_none() && self.precision.is_none()))
     }
-
-    /// Compares these settings, whose changes include those of the `scenario`.
-    pub(super) fn job_of(
-        self,
-        inputs: Vec<Input>,
-        wanted: Vec<Wanted>,
-        scenario: Option<String>,
-    ) -> Result<Job<RankedComparison>, Error> {
-        let loaded = Error::collect(wanted.iter().map(|one| inputs[one.input].model(&one.sets)))?;
-        let (plan, may_add) = self.plan(&loaded[0].model)?;
-        check_names(&wanted)?;
-        let (destination, doubts) = (destination(&inputs, &wanted), crate::range::doubts(&loaded));
-        let warnings = inputs.iter().flat_map(Input::warnings).collect();
-        let time = self.time.as_deref().copied();
-        let real_code = crate::real_code::of(loaded.iter().map(|it| &it.model));
-        Ok(Job::new(warnings, destination, move |progress| {
-            let each = wanted
-                .iter()
-                .zip(&loaded)
-                .map(|(one, loaded)| (&inputs[one.input].template, &one.sets[..], loaded));
-            let assumed = Assumed::compared(&Vec::from_iter(each));
-            let settings = Vec::from_iter(
-                wanted
-                    .into_iter()
-                    .zip(loaded)
-                    .map(|(one, loaded)| one.setting(&inputs, &loaded)),
-            );
-            let (mut record, ranking) =
-                Ranking::with_comparison(&settings, &plan, may_add, progress)?;
-            let search = || of_comparison(&assumed, &record, progress);
-            let ranges = ranges(&assumed, self.as_assumed, progress, search);
-            record.set_assumptions(ranges);
-            let is_precise = record.precise != Some(false);
-            record.warnings.splice(..0, doubts);
-            Ok(Answer::new(
-                record.violations,
-                is_precise,
-                RankedComparison {
-                    comparison: record,
-                    ranking: Ranking {
-                        scenario,
-                        ..ranking
-                    },
-                    by_scenario: None,
-                    context: None,
-                    verbose: false,
-                },
-            ))
-        })
-        .with_real_code(real_code)
-        .within(time))
-    }
 }
 
 /// Reads the project's model, the `others`, and those of `own`.
@@ -300,6 +257,7 @@ pub(super) fn inputs(
 }
 
 /// A setting before its model is made.
+#[derive(Clone)]
 pub(super) struct Wanted {
     pub(super) name: String,
     /// The position of its file.
@@ -353,7 +311,7 @@ pub(super) fn wanted(
 pub(super) fn check_names(wanted: &[Wanted]) -> Result<(), Error> {
     if wanted.len() < 2 {
         let why = "there is nothing to compare with";
-        let help = "add a model to `others`, or a change to `with`";
+        let help = "add a model to `others`, a change to `with`, or `decisions` to the model";
         return Err(Error::new(ErrorKind::NothingToCompare, why).help(help));
     }
     if let Some(name) = wanted.iter().map(|it| &it.name).duplicates().next() {
@@ -387,7 +345,7 @@ pub(super) fn destination(inputs: &[Input], settings: &[Wanted]) -> Destination 
     }
 }
 
-fn stem(file: &Path) -> String {
+pub(super) fn stem(file: &Path) -> String {
     let stem = file.file_stem().unwrap_or(file.as_os_str());
     stem.to_string_lossy().into_owned()
 }

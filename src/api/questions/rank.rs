@@ -1,20 +1,17 @@
 //! A comparison with its settings ranked.
 
-use super::compare::{CompareRequest, MAX_REPLICATIONS, inputs};
-use super::layout::Layout;
+use super::compare::{CompareRequest, MAX_REPLICATIONS, inputs, stem};
+use super::decision::{Decision, NO_CHANGE};
 use crate::values::values;
 use crate::{Error, File, Job, Project, Render, Style};
 use itertools::{Itertools, chain};
-use report::{
-    About, Latex, ranking_charts, ranking_document, ranking_latex, ranking_record, ranking_tables,
-    scenarios_charts, scenarios_document, scenarios_latex, scenarios_record, scenarios_tables,
-};
+use report::{About, Answered, Latex, decision_files, decision_latex, decisions_document};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use std::borrow::Cow;
+
 use std::mem::take;
 use study::compare::{Comparison, Correction, SettingRecord};
-use study::{DecisionContext, Ranking, ScenarioTable, command_line};
+use study::{Consequences, DecisionContext, Ranking, ScenarioTable, command_line};
 
 /// Several settings, each compared with the first, and their ranking.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
@@ -28,7 +25,13 @@ pub struct RankedComparison {
     /// The settings in each of several scenarios. The other keys then repeat the first scenario.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub by_scenario: Option<ScenarioTable>,
-    /// The system, the settings and the scenarios in words; absent in results of older versions.
+    /// What the settings do, and which to take; absent in results of older versions.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub consequences: Option<Consequences>,
+    /// Each of several decisions of the model. The other keys then repeat the first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub decisions: Vec<RankedComparison>,
+    /// The question, the system, the settings and the scenarios; absent in results of older versions.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub context: Option<DecisionContext>,
     #[serde(skip)]
@@ -40,75 +43,107 @@ fn is_empty(ranking: &Ranking) -> bool {
 }
 
 impl RankedComparison {
-    /// The decision record, which may end with the differences of all pairs.
-    fn record(&self, has_pairs: bool) -> report::Document {
-        let shown = self.for_people();
-        let context = shown.context.as_ref();
-        match &shown.by_scenario {
-            Some(table) => scenarios_record(table, context, has_pairs),
-            None => ranking_record(&shown.comparison, &shown.ranking, context, has_pairs),
+    /// The comparison in each scenario.
+    pub(super) fn rows(&self) -> Vec<&Comparison> {
+        match &self.by_scenario {
+            Some(table) => table.scenarios.iter().map(|row| &row.comparison).collect(),
+            None => vec![&self.comparison],
         }
     }
 
     /// Its tables for a paper.
     pub fn latex(&self) -> Latex {
-        let shown = self.for_people();
-        match &shown.by_scenario {
-            Some(table) => scenarios_latex(table),
-            None => ranking_latex(&shown.comparison, &shown.ranking),
+        decision_latex(&Vec::from_iter(
+            self.each().iter().filter_map(Self::for_people),
+        ))
+    }
+
+    fn each(&self) -> &[Self] {
+        if self.decisions.is_empty() {
+            std::slice::from_ref(self)
+        } else {
+            &self.decisions
         }
     }
 
-    /// The same with the baseline called by the `name` of its model. JSON and CSV call it by its file, as programs expect.
-    fn for_people(&self) -> Cow<'_, Self> {
-        let settings = &self.comparison.settings;
-        let Some(first) = settings.first() else {
-            return Cow::Borrowed(self);
+    /// `None` for a stored result that has only pairs.
+    fn answered(&self) -> Option<Answered> {
+        let table = match &self.by_scenario {
+            Some(table) => table.clone(),
+            None if is_empty(&self.ranking) => return None,
+            None => self.ranking.table(&self.comparison),
+        };
+        Some(Answered {
+            consequences: self
+                .consequences
+                .clone()
+                .unwrap_or_else(|| table.stored_consequences()),
+            context: self.context.clone().unwrap_or_default(),
+            is_single: self.by_scenario.is_none(),
+            table,
+        })
+    }
+
+    /// JSON and CSV call the baseline by its file, as programs expect. People get the `name` of its model, if it states one.
+    fn for_people(&self) -> Option<Answered> {
+        let (mut shown, settings) = (self.answered()?, &self.comparison.settings);
+        let (first, file) = (&settings[0], stem(std::path::Path::new(&settings[0].file)));
+        let has_one_file = settings.iter().all(|it| it.file == first.file);
+        let new = if first.model == file && has_one_file && settings.len() > 1 {
+            NO_CHANGE
+        } else {
+            &first.model
         };
         let is_ambiguous = |other: &SettingRecord| {
-            other.name == first.model || other.model == first.model && other.file != first.file
+            other.name == new || other.model == new && other.file != first.file
         };
-        let mut described = self.context.iter().filter_map(|all| all.settings.first());
-        if settings.iter().any(is_ambiguous) || described.any(|own| !own.keys.is_empty()) {
-            return Cow::Borrowed(self);
+        if first.name != file
+            || shown.context.decision.is_some()
+            || settings.iter().any(is_ambiguous)
+        {
+            return Some(shown);
         }
         let name = |own: &String| {
             if *own == first.name {
-                first.model.clone()
+                new.to_owned()
             } else {
                 own.clone()
             }
         };
-        let mut shown = self.clone();
-        shown.comparison.settings[0].name.clone_from(&first.model);
-        for described in shown.context.iter_mut().flat_map(|all| &mut all.settings) {
-            described.name = name(&described.name);
+        let headings = chain(&mut shown.table.settings, &mut shown.consequences.settings)
+            .map(|it| &mut it.name);
+        for own in headings.chain(shown.context.settings.iter_mut().map(|it| &mut it.name)) {
+            *own = name(own);
         }
-        shown.ranking.decision = self.ranking.decision.map(name);
-        shown
-            .ranking
-            .settings
-            .iter_mut()
-            .for_each(|it| it.name = name(&it.name));
-        if let Some(table) = &mut shown.by_scenario {
-            table.decision = table.decision.map(name);
-            table
-                .settings
-                .iter_mut()
-                .for_each(|it| it.name = name(&it.name));
-            for row in &mut table.scenarios {
-                row.comparison.settings[0].name.clone_from(&first.model);
-                row.metrics = take(&mut row.metrics)
-                    .into_iter()
-                    .map(|(own, all)| (name(&own), all))
-                    .collect();
-                row.timelines = take(&mut row.timelines)
-                    .into_iter()
-                    .map(|(own, all)| (name(&own), all))
-                    .collect();
+        for row in &mut shown.table.scenarios {
+            new.clone_into(&mut row.comparison.settings[0].name);
+            for warning in chain(&mut row.comparison.warnings, &mut row.warnings_on_pairs) {
+                if let Some(rest) = warning.strip_prefix(&format!("{}: ", first.name)) {
+                    *warning = format!("{new}: {rest}");
+                }
             }
+            row.metrics = take(&mut row.metrics)
+                .into_iter()
+                .map(|(own, all)| (name(&own), all))
+                .collect();
+            row.timelines = take(&mut row.timelines)
+                .into_iter()
+                .map(|(own, all)| (name(&own), all))
+                .collect();
         }
-        Cow::Owned(shown)
+        Some(shown)
+    }
+
+    fn document(&self) -> report::Document {
+        match self
+            .each()
+            .iter()
+            .map(Self::for_people)
+            .collect::<Option<Vec<_>>>()
+        {
+            Some(all) => decisions_document(&all, self.verbose),
+            None => report::compare_document(&self.comparison),
+        }
     }
 }
 
@@ -116,17 +151,11 @@ impl CompareRequest {
     /// Compares the settings in their scenarios, and ranks them.
     pub(super) fn ranking(self, project: &Project) -> Result<Job<RankedComparison>, Error> {
         let inputs = inputs(project, &self.others, &self.settings)?;
-        let (sets, verbose, command) = (&project.sets, self.verbose, self.command(project));
-        let layout = Layout::of(&self, &inputs, sets)?;
-        let cells = layout.cells(&inputs, sets)?;
-        // The job reports the models that cannot be read.
-        let context = layout.context(&inputs, sets, &cells[cells.len() - 1]).ok();
-        let job = self.in_layout(inputs, sets, layout, cells)?;
-        Ok(job.map(move |ranked| RankedComparison {
-            context: context.map(|context| DecisionContext { command, ..context }),
-            verbose,
-            ..ranked
-        }))
+        let (decisions, command) = (
+            Decision::all(&self, &inputs, &project.sets)?,
+            self.command(project),
+        );
+        self.job(inputs, decisions, &project.sets, command)
     }
 
     /// The same as a command; `None` if it has settings that flags cannot state.
@@ -140,6 +169,7 @@ impl CompareRequest {
                     .flat_map(|value| [format!("--{flag}"), value]),
             );
         };
+        add("decision", texts(&self.decision));
         add("with", texts(&self.with));
         for own in &self.settings {
             let sets = values(&own.set);
@@ -183,32 +213,41 @@ fn texts(all: impl IntoIterator<Item = impl ToString>) -> Vec<String> {
 
 impl Render for RankedComparison {
     fn page(&self, style: &Style) -> String {
-        let (shown, verbose) = (self.for_people(), self.verbose);
-        let added = shown.context.as_ref().map_or(&[][..], |all| &all.added);
-        let document = match &shown.by_scenario {
-            Some(table) => scenarios_document(table, added, verbose),
-            None => ranking_document(&shown.comparison, &shown.ranking, added, verbose),
-        };
-        document.page(style)
+        self.document().page(style)
     }
 
     fn markdown(&self) -> String {
-        self.record(self.verbose).markdown()
+        self.document().markdown()
     }
 
+    /// The names of the files of several decisions begin with that of their decision.
     fn files(&self) -> Result<Vec<File>, Error> {
-        let shown = self.for_people();
-        let files = match self.by_scenario.as_ref().zip(shown.by_scenario.as_ref()) {
-            Some((table, shown)) => [scenarios_tables(table)?, scenarios_charts(shown)?],
-            None => [
-                ranking_tables(&self.comparison, &self.ranking)?,
-                ranking_charts(&shown.comparison, &shown.ranking)?,
-            ],
-        };
-        Ok(files.concat())
+        let mut files = Vec::new();
+        for own in self.each() {
+            let Some((stored, shown)) = own.answered().zip(own.for_people()) else {
+                return Ok(report::compare_files(&self.comparison)?);
+            };
+            let prefix = shown
+                .context
+                .decision
+                .as_ref()
+                .filter(|_| !self.decisions.is_empty());
+            files.extend(
+                decision_files(&stored, &shown)?
+                    .into_iter()
+                    .map(|mut file| {
+                        file.name.insert_str(
+                            0,
+                            &prefix.map_or_else(String::new, |name| format!("{name}-")),
+                        );
+                        file
+                    }),
+            );
+        }
+        Ok(files)
     }
 
     fn report(&self, title: Option<&str>) -> Option<String> {
-        Some(self.record(true).html(&About::titled(title)))
+        Some(self.document().html(&About::titled(title)))
     }
 }

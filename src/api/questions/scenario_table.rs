@@ -1,96 +1,207 @@
-//! Runs the cells of a comparison: as one ranking if it has a single row, and otherwise as a table of settings by scenarios.
+//! Runs decisions: each setting in each scenario.
 
 use super::RankedComparison;
-use super::compare::{CompareRequest, Wanted, check_names, destination};
-use super::layout::{Layout, Row, RowKind};
+use super::compare::{CompareRequest, Wanted, check_names};
+use super::decision::{Decision, Row, RowKind};
 use crate::project::{Input, ranges};
-use crate::{Answer, Error, Job, Set};
-use itertools::chain;
+use crate::{Answer, Destination, Error, ErrorKind, Job, Progress, Set};
+use itertools::{Itertools, chain};
+use model::Loaded;
 use study::assumptions::{Assumed, of_comparison};
-use study::{PlannedRow, Ranking, ScenarioTable, command_line};
+use study::compare::{ComparePlan, Comparison};
+use study::{DecisionContext, PlannedRow, Ranking, ScenarioTable, command_line};
+
+/// A decision whose models were read.
+struct Planned {
+    decision: Decision,
+    rows: Vec<PlannedRow>,
+    /// By row, and then by setting.
+    cells: Vec<Vec<(Wanted, Loaded)>>,
+    context: DecisionContext,
+    plan: ComparePlan,
+    may_add_runs: bool,
+}
 
 impl CompareRequest {
-    /// Compares the `cells` of a layout; all have the changes `sets`.
-    pub(super) fn in_layout(
+    /// Answers one decision or more. All settings have the changes `sets`, and the `command` repeats it.
+    pub(super) fn job(
         self,
         inputs: Vec<Input>,
+        decisions: Vec<Decision>,
         sets: &[Set],
-        Layout { rows, settings, .. }: Layout,
-        mut cells: Vec<Vec<Wanted>>,
+        command: Option<String>,
     ) -> Result<Job<RankedComparison>, Error> {
-        let mut destination = destination(&inputs, &settings);
-        if let [row] = &rows[..] {
-            let scenario = matches!(row.kind, RowKind::Scenario(_)).then(|| row.name.clone());
-            if let Some(name) = &scenario {
-                destination.name += &format!("-{name}");
-            }
-            let mut job = self.job_of(inputs, cells.remove(0), scenario)?;
-            job.destination = destination;
-            return Ok(job);
-        }
-        if settings.len() > 1 {
-            check_names(&settings)?;
-        }
-        destination.name = format!("{}-by-scenario", settings[0].name);
-        let (plan, may_add) = self.plan(&inputs[0].model(sets)?.model)?;
-        let (mut planned, mut models) = (Vec::new(), Vec::new());
-        for (row, cells) in rows.iter().zip(&cells) {
-            let loaded = Error::collect(
-                cells
-                    .iter()
-                    .map(|cell| inputs[cell.input].model(&cell.sets)),
-            )?;
-            planned.push(PlannedRow {
-                name: row.name.clone(),
-                explain: explain_command(&inputs[0], row, &cells[0], self.seed),
-                settings: cells
-                    .iter()
-                    .zip(&loaded)
-                    .map(|(cell, loaded)| cell.setting(&inputs, loaded))
-                    .collect(),
-            });
-            models.push(loaded);
-        }
-        let real_code = crate::real_code::of(models.iter().flatten().map(|it| &it.model));
+        let destination = Destination {
+            name: match &decisions[..] {
+                [one] => one.folder.clone(),
+                _ => format!("{}-decisions", super::compare::stem(&inputs[0].file)),
+            },
+            from: inputs
+                .iter()
+                .map(|input| input.file.display().to_string())
+                .collect(),
+            ..Destination::default()
+        };
+        let mut planned: Vec<_> = decisions
+            .into_iter()
+            .map(|it| self.planned(it, &inputs, sets))
+            .try_collect()?;
+        planned
+            .iter_mut()
+            .for_each(|it| it.context.command.clone_from(&command));
+        let models = planned.iter().flat_map(|it| it.cells.iter().flatten());
+        let real_code = crate::real_code::of(models.map(|(_, loaded)| &loaded.model));
         let (warnings, time) = (
             inputs.iter().flat_map(Input::warnings).collect(),
             self.time.as_deref().copied(),
         );
         let job = Job::new(warnings, destination, move |progress| {
-            let mut table = ScenarioTable::of(&planned, &plan, may_add, progress)?;
-            for ((row, cells), loaded) in table.scenarios.iter_mut().zip(&cells).zip(&models) {
-                let assumed = cells
-                    .iter()
-                    .zip(loaded)
-                    .map(|(cell, loaded)| (&inputs[cell.input].template, &cell.sets[..], loaded));
-                let assumed = Assumed::compared(&Vec::from_iter(assumed));
-                let ranges = ranges(&assumed, self.as_assumed, progress, || {
-                    of_comparison(&assumed, &row.comparison, progress)
-                });
-                row.comparison.set_assumptions(ranges);
-                row.comparison
-                    .warnings
-                    .splice(..0, crate::range::doubts(loaded));
-            }
-            let all = || table.scenarios.iter().map(|row| &row.comparison);
-            let (violations, is_precise) = (
-                all().map(|own| own.violations).sum(),
-                all().all(|own| own.precise != Some(false)),
-            );
-            let comparison = table.scenarios[0].comparison.clone();
-            Ok(Answer::new(
-                violations,
-                is_precise,
-                RankedComparison {
-                    comparison,
-                    ranking: Ranking::default(),
-                    by_scenario: Some(table),
-                    context: None,
-                    verbose: false,
-                },
-            ))
+            self.answer_all(&planned, &inputs, progress)
         });
         Ok(job.with_real_code(real_code).within(time))
+    }
+
+    fn planned(
+        &self,
+        decision: Decision,
+        inputs: &[Input],
+        sets: &[Set],
+    ) -> Result<Planned, Error> {
+        let (mut rows, mut cells) = (Vec::new(), Vec::new());
+        for (row, wanted) in decision.rows.iter().zip(decision.cells(inputs, sets)?) {
+            let loaded = Error::collect(
+                wanted
+                    .iter()
+                    .map(|cell| inputs[cell.input].model(&cell.sets)),
+            )?;
+            rows.push(PlannedRow {
+                name: row.name.clone(),
+                explain: explain_command(&inputs[0], row, &wanted[0], self.seed),
+                settings: Vec::from_iter(
+                    wanted
+                        .iter()
+                        .zip(&loaded)
+                        .map(|(cell, loaded)| cell.setting(inputs, loaded)),
+                ),
+                role: row.role,
+            });
+            cells.push(Vec::from_iter(wanted.into_iter().zip(loaded)));
+        }
+        let (plan, may_add_runs) = self.plan(&rows[0].settings[0].model)?;
+        if rows.len() == 1 || decision.settings.len() > 1 {
+            check_names(&decision.settings)?;
+        }
+        let context = decision.context(inputs, sets, &cells)?;
+        Ok(Planned {
+            decision,
+            rows,
+            cells,
+            context,
+            plan,
+            may_add_runs,
+        })
+    }
+
+    fn answer_all(
+        &self,
+        all: &[Planned],
+        inputs: &[Input],
+        progress: &Progress,
+    ) -> Result<Answer<RankedComparison>, Error> {
+        let mut done = Vec::new();
+        for planned in all {
+            match self.answer(planned, inputs, progress) {
+                Err(error) if error.kind == ErrorKind::Stopped && !done.is_empty() => break,
+                answered => done.push(answered?),
+            }
+        }
+        let left = all[done.len()..]
+            .iter()
+            .filter_map(|it| it.context.decision.as_ref())
+            .join("`, `");
+        if let Some(context) = done[0].context.as_mut().filter(|_| !left.is_empty()) {
+            context
+                .added
+                .push(format!("It was stopped before the decisions `{left}`."));
+        }
+        let violations = done
+            .iter()
+            .flat_map(RankedComparison::rows)
+            .map(|row| row.violations)
+            .sum();
+        let is_precise = done
+            .iter()
+            .flat_map(RankedComparison::rows)
+            .all(|row| row.precise != Some(false));
+        let result = match all.len() {
+            1 => done.remove(0),
+            _ => RankedComparison {
+                decisions: done.clone(),
+                ..done.remove(0)
+            },
+        };
+        Ok(Answer::new(violations, is_precise, result))
+    }
+
+    fn answer(
+        &self,
+        planned: &Planned,
+        inputs: &[Input],
+        progress: &Progress,
+    ) -> Result<RankedComparison, Error> {
+        let complete = |row: usize, comparison: &mut Comparison| {
+            let cells = &planned.cells[row];
+            let each = cells
+                .iter()
+                .map(|(cell, loaded)| (&inputs[cell.input].template, &cell.sets[..], loaded));
+            let assumed = Assumed::compared(&Vec::from_iter(each));
+            let found = ranges(&assumed, self.as_assumed, progress, || {
+                of_comparison(&assumed, comparison, progress)
+            });
+            comparison.set_assumptions(found);
+            comparison.warnings.splice(
+                ..0,
+                crate::range::doubts(cells.iter().map(|(_, loaded)| loaded)),
+            );
+        };
+        let (table, mut consequences) = ScenarioTable::of(
+            &planned.rows,
+            &planned.plan,
+            planned.may_add_runs,
+            progress,
+            &complete,
+        )?;
+        if !planned.decision.has_baseline {
+            consequences.forget_baseline();
+        }
+        let comparison = table.scenarios[0].comparison.clone();
+        let (ranking, by_scenario) = match &planned.decision.rows[..] {
+            [row] => {
+                let models = planned.rows[0].settings.iter().map(|it| &it.model);
+                let instances = models.map(|model| {
+                    model
+                        .services
+                        .iter()
+                        .map(|it| u64::from(it.instances))
+                        .sum()
+                });
+                let scenario = matches!(row.kind, RowKind::Scenario(_)).then(|| row.name.clone());
+                (
+                    Ranking::of(table, &Vec::from_iter(instances), scenario),
+                    None,
+                )
+            }
+            _ => (Ranking::default(), Some(table)),
+        };
+        Ok(RankedComparison {
+            comparison,
+            ranking,
+            by_scenario,
+            consequences: Some(consequences),
+            context: Some(planned.context.clone()),
+            decisions: Vec::new(),
+            verbose: self.verbose,
+        })
     }
 }
 

@@ -1,6 +1,6 @@
 //! The scenarios of a model: one by its name, or all of them.
 
-use super::layout::ALL;
+use super::decision::ALL;
 use crate::project::Input;
 use crate::{Error, ErrorKind, Set, Variant};
 use itertools::Itertools;
@@ -9,7 +9,7 @@ use model::Scenario;
 /// Each scenario as a changed copy of the model, in which `sets` win over its own changes.
 pub(super) fn as_variants(input: &Input, sets: &[Set]) -> Result<Vec<Variant>, Error> {
     let variant = |scenario: Scenario| Variant {
-        sets: [changes(&scenario), sets].concat(),
+        sets: [without_name(&scenario), sets].concat(),
         name: Some(scenario.name),
     };
     Ok(all(input, sets, ALL)?.into_iter().map(variant).collect())
@@ -20,8 +20,16 @@ pub(super) fn sets_of(name: &str, input: &Input, sets: &[Set]) -> Result<Vec<Set
     Ok([&find(&all(input, sets, name)?, name)?.sets, sets].concat())
 }
 
-/// The changes of a scenario without the last, which is the name of the model: a comparison has names of its own.
+/// The own changes of a scenario or an option.
 pub(super) fn changes(scenario: &Scenario) -> &[Set] {
+    scenario
+        .option_sets
+        .as_deref()
+        .unwrap_or_else(|| without_name(scenario))
+}
+
+/// The last change is the name of the model, and a comparison has names of its own.
+fn without_name(scenario: &Scenario) -> &[Set] {
     &scenario.sets[..scenario.sets.len() - 1]
 }
 

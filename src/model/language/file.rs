@@ -101,6 +101,7 @@ pub(super) fn read_tree(
     }
     drop_extensions(&mut tree);
     sources.scenarios = tree.get("scenarios").cloned();
+    sources.decisions = tree.get("decisions").cloned();
     let assumed = assumptions::settle(&mut tree, &mut cx);
 
     let model = root::read(&tree, &file_stem(name), &mut cx);

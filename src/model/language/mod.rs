@@ -2,6 +2,7 @@
 
 // What keys and values are declared and read with.
 mod columns;
+pub(crate) mod decisions;
 mod defs;
 mod quantity;
 mod reader;
@@ -27,7 +28,7 @@ mod orders;
 pub(crate) mod policies;
 mod queues;
 mod run;
-mod scenarios;
+pub(crate) mod scenarios;
 pub(crate) mod services;
 pub(crate) mod settings;
 mod steps;

@@ -31,7 +31,9 @@ pub(crate) fn add(
     cx.is_revision = true;
     let mut plain = tree.clone();
     // A changed model does not change again.
-    plain.remove_keys(|key| matches!(key, "config" | "deployments" | "faults" | "scenarios"));
+    plain.remove_keys(|key| {
+        matches!(key, "config" | "deployments" | "faults") || super::variants::is_of_variants(key)
+    });
     // Checks each change, even if it affects no service.
     let mut changed = plain.clone();
     for changes in pushes

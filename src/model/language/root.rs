@@ -1,6 +1,7 @@
 //! The whole model: its sections, and the order in which they are put together.
 
 use crate::language::config::{self, ConfigShape};
+use crate::language::decisions::Decisions;
 use crate::language::defs::Defs;
 use crate::language::deployments::{self, DeploymentShape};
 use crate::language::doubts::Doubts;
@@ -19,7 +20,7 @@ use crate::language::queues::{self, MessageQueueShape};
 use crate::language::reader::{List, NamedMap, Reader, Spanned, Value};
 use crate::language::revisions;
 use crate::language::run::{RunShape, resolve_run};
-use crate::language::scenarios::Scenarios;
+use crate::language::scenarios::{Labelled, ScenarioShape};
 use crate::language::services::{self, ServiceShape};
 use crate::language::shape::record;
 use crate::language::stores::{self, StoreShape};
@@ -72,7 +73,9 @@ record! {
         /// How often things fail, and for how long; assumed when absent.
         optional failure_rates: FailureRatesShape,
         /// Named variants of this model, selected with `--scenario`.
-        optional scenarios: Scenarios,
+        optional scenarios: Labelled<ScenarioShape>,
+        /// Questions with their options, which `compare` answers.
+        optional decisions: Decisions,
         /// Reasons to distrust the model, one sentence each; every answer repeats them.
         optional doubts: Doubts,
     }

@@ -1,10 +1,12 @@
-//! The models of `scenarios`. Each scenario is put into a copy of the model's tree, which is read like any other, so
+//! The models of `scenarios`, and of the options of `decisions`. Each is put into a copy of the model's tree, which is read like any other, so
 //! that a mistake in it is reported where it stands.
 
 use crate::language::assumptions::{check_ends, settle};
+use crate::language::decisions::{self, options, scenario_names};
 use crate::language::file::drop_extensions;
 use crate::language::reader::Reader;
 use crate::language::root;
+use crate::language::scenarios::Frequency;
 use crate::syntax::files::Files;
 use crate::syntax::problem::{Problem, Span};
 use crate::syntax::report::Report;
@@ -15,6 +17,7 @@ use crate::syntax::yaml::flow_yaml;
 use crate::types::{Loaded, Model};
 use policy::custom::Registry;
 use serde_json::Value as Json;
+use std::collections::BTreeMap;
 
 /// A named variant of a model.
 #[derive(Clone, Debug)]
@@ -25,9 +28,77 @@ pub struct Scenario {
     pub model: Model,
     /// The same changes as [`Set`]s of the model file.
     pub sets: Vec<Set>,
+    /// How often it happens in a second.
+    pub frequency: Option<f64>,
+    /// For an option of a decision: its own changes. `sets` also have the scenario whose events it changes.
+    pub option_sets: Option<Vec<Set>>,
 }
 
-/// The scenarios of a model, in their order. `files` has the files that they name.
+/// Whether a section of a model only describes variants of it.
+pub(crate) fn is_of_variants(section: &str) -> bool {
+    matches!(section, "scenarios" | "decisions")
+}
+
+/// A scenario or an option, as it is written.
+struct Written<'a> {
+    name: String,
+    scenario: Option<&'a Node>,
+    option: Option<&'a Node>,
+}
+
+impl<'a> Written<'a> {
+    /// The scenarios, and then the options. An option whose name is not unique is called `DECISION.OPTION`.
+    fn all(sources: &'a Sources) -> Vec<Self> {
+        let scenarios = sources.scenarios.as_ref().map_or(&[][..], Node::entries);
+        let decisions = sources.decisions.as_ref().map_or(&[][..], Node::entries);
+        let mut uses = BTreeMap::<_, u32>::new();
+        for (name, _) in scenarios
+            .iter()
+            .chain(decisions.iter().flat_map(|(_, it)| options(it)))
+        {
+            *uses.entry(&name.text).or_default() += 1;
+        }
+        let mut all = Vec::from_iter(scenarios.iter().map(|(name, node)| Self {
+            name: name.text.clone(),
+            scenario: Some(node),
+            option: None,
+        }));
+        for (of, decision) in decisions {
+            all.extend(options(decision).iter().map(|(name, option)| Self {
+                name: match uses[&name.text] {
+                    1 => name.text.clone(),
+                    _ => format!("{}.{}", of.text, name.text),
+                },
+                scenario: scenario_with_events(scenarios, decision, option),
+                option: Some(option),
+            }));
+        }
+        all
+    }
+}
+
+/// The first scenario of a decision that sets the deployments of which an option changes a part.
+fn scenario_with_events<'a>(
+    scenarios: &'a [(Key, Node)],
+    decision: &Node,
+    option: &Node,
+) -> Option<&'a Node> {
+    option
+        .entries()
+        .iter()
+        .find(|(path, _)| path.text.starts_with("deployments."))?;
+    let named = scenario_names(decision);
+    let mut own = scenarios
+        .iter()
+        .filter(|(name, _)| named.is_none_or(|all| all.iter().any(|it| it.text() == name.text)));
+    let (_, scenario) = own.find(|(_, node)| {
+        node.get("set")
+            .is_some_and(|set| set.get("deployments").is_some())
+    })?;
+    Some(scenario)
+}
+
+/// The scenarios of a model and then its options, in their order. `files` has the files that they name.
 ///
 /// # Errors
 /// All mistakes of all scenarios.
@@ -51,12 +122,11 @@ pub(super) fn read_each(
     registry: &Registry,
 ) -> (Vec<Scenario>, Vec<(String, Problem)>) {
     let sources = &loaded.sources;
-    let entries = sources.scenarios.as_ref().map_or(&[][..], Node::entries);
-    let mut problems = Vec::new();
-    let mut scenarios = Vec::with_capacity(entries.len());
-    for (name, changes) in entries {
+    let (mut scenarios, mut problems) = (Vec::new(), Vec::new());
+    for written in Written::all(sources) {
+        let name = &written.name;
         let mut cx = root::reader(files, registry);
-        let changed = changed(sources, changes, &mut cx);
+        let changed = changed(sources, &written, &mut cx);
         let read = changed.and_then(|(mut tree, sets)| {
             let assumed = settle(&mut tree, &mut cx);
             let model = root::read(&tree, &loaded.model.name, &mut cx)?;
@@ -67,21 +137,24 @@ pub(super) fn read_each(
         });
         match read {
             Some((mut model, mut sets)) if cx.problems.is_empty() => {
-                model.name = format!("{}, {}", model.name, name.text);
+                model.name = format!("{}, {name}", model.name);
                 sets.push(Set::new(
                     "name",
                     Json::from(model.name.as_str()).to_string(),
                 ));
                 scenarios.push(Scenario {
-                    name: name.text.clone(),
+                    name: name.clone(),
                     model,
                     sets,
+                    frequency: (written.scenario)
+                        .and_then(|it| Frequency::per_second(it.get("frequency")?.text())),
+                    option_sets: written.option.map(decisions::sets),
                 });
             }
             _ => problems.extend(
                 cx.problems
                     .into_iter()
-                    .map(|p| (name.text.clone(), placed(p, name, changes))),
+                    .map(|p| (name.clone(), placed(p, &written))),
             ),
         }
     }
@@ -89,26 +162,42 @@ pub(super) fn read_each(
 }
 
 /// Names the scenario in a problem that is reported outside of it.
-fn placed(mut problem: Problem, name: &Key, changes: &Node) -> Problem {
-    if !changes.extent.holds(problem.span) {
-        let name = truncated(&name.text);
-        problem.message = format!("with the scenario `{name}`: {}", problem.message);
+fn placed(mut problem: Problem, written: &Written<'_>) -> Problem {
+    if !written
+        .option
+        .or(written.scenario)
+        .is_some_and(|own| own.extent.holds(problem.span))
+    {
+        let (name, noun) = (
+            truncated(&written.name),
+            written.option.map_or("scenario", |_| "option"),
+        );
+        problem.message = format!("with the {noun} `{name}`: {}", problem.message);
     }
     problem
 }
 
 /// The tree of the model with a scenario's changes, then those of the command line; and the scenario's
 /// changes as sets.
-fn changed(sources: &Sources, changes: &Node, cx: &mut Reader<'_>) -> Option<(Node, Vec<Set>)> {
+fn changed(
+    sources: &Sources,
+    written: &Written<'_>,
+    cx: &mut Reader<'_>,
+) -> Option<(Node, Vec<Set>)> {
     let mut tree = sources.texts[0].tree.clone()?;
-    tree.remove_keys(|key| key == "scenarios");
+    tree.remove_keys(is_of_variants);
     drop_extensions(&mut tree);
     let mut sets = Vec::new();
-    for (path, value) in changes.get("set").map_or(&[][..], Node::entries) {
+    let values = written
+        .scenario
+        .and_then(|it| it.get("set"))
+        .into_iter()
+        .chain(written.option);
+    for (path, value) in values.flat_map(Node::entries) {
         sets.push(Set::new(&*path.text, flow_yaml(value)));
         insert(&mut tree, &path.text, value.clone(), path.span, cx);
     }
-    if let Some(added) = changes.get("faults") {
+    if let Some(added) = written.scenario.and_then(|it| it.get("faults")) {
         let faults = joined(tree.get("faults"), added);
         sets.push(Set::new("faults", flow_yaml(&faults)));
         insert(&mut tree, "faults", faults, added.span, cx);
@@ -117,7 +206,7 @@ fn changed(sources: &Sources, changes: &Node, cx: &mut Reader<'_>) -> Option<(No
         let end = text.base.len() as u32;
         let span = Span { end, ..Span::START };
         if let Some(value) = &text.tree
-            && !text.base.starts_with("scenarios")
+            && !text.base.split('.').next().is_some_and(is_of_variants)
         {
             insert(&mut tree, &text.base, value.clone(), span, cx);
         }

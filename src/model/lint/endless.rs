@@ -48,7 +48,7 @@ pub(super) fn events(graph: &Graph<'_>, out: &mut Warnings<'_>) {
     let sections = out.sources.tree.iter().flat_map(Node::entries);
     // The `every` of a workload is counted above, and scenarios are checked by themselves.
     for (key, section) in
-        sections.filter(|(key, _)| !["workloads", "scenarios"].contains(&&*key.text))
+        sections.filter(|(key, _)| !["workloads", "scenarios", "decisions"].contains(&&*key.text))
     {
         timers(section, &key.text, duration.as_nanos() as f64, out);
     }

@@ -87,20 +87,18 @@ pub(crate) fn unreached_services(model: &Model) -> Vec<String> {
     })
 }
 
-/// A warning of a model in some of its scenarios. It points at the first of them, and `check --strict` lets it pass.
+/// A warning of a model in some of its scenarios or options. It points at the first of them, and `check --strict` lets it pass.
 pub fn warning_in_scenarios(loaded: &Loaded, names: &[&str], warning: &Diagnostic) -> Diagnostic {
-    let entries = loaded.sources.scenarios.iter().flat_map(Node::entries);
+    let decisions = loaded.sources.decisions.iter().flat_map(Node::entries);
+    let options = decisions.flat_map(|(_, decision)| crate::language::decisions::options(decision));
+    let entries = loaded
+        .sources
+        .scenarios
+        .iter()
+        .flat_map(Node::entries)
+        .chain(options);
     let key = entries.map(|(key, _)| key).find(|key| key.text == names[0]);
-    let noun = if names.len() > 1 {
-        "scenarios"
-    } else {
-        "scenario"
-    };
-    let message = format!(
-        "in the {noun} `{}`: {}",
-        names.join("`, `"),
-        warning.message
-    );
+    let message = format!("with `{}`: {}", names.join("`, `"), warning.message);
     let mut problem = Problem::new(key.map_or(Span::START, |key| key.span), message);
     problem.help.clone_from(&warning.help);
     Diagnostic {

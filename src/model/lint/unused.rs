@@ -27,7 +27,7 @@ pub(super) fn check(graph: &Graph<'_>, out: &mut Warnings<'_>) {
         fallbacks.map(|call| graph.endpoint(call.target)).collect(),
         &mut seen,
     );
-    let changes = ["scenarios", "deployments", "config", "faults"]
+    let changes = ["scenarios", "decisions", "deployments", "config", "faults"]
         .map(|key| out.sources.value(key).unwrap_or_default())
         .join(" ");
     let is_in_change = |name: &str| {

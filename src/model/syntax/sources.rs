@@ -21,6 +21,8 @@ pub struct Sources {
     pub(crate) tree: Option<Node>,
     /// Its `scenarios`, with their assumptions.
     pub(crate) scenarios: Option<Node>,
+    /// The same for its `decisions`.
+    pub(crate) decisions: Option<Node>,
     pub(crate) assumptions: Vec<Assumption>,
 }
 
@@ -87,6 +89,7 @@ impl Sources {
             texts: file.chain(sets.iter().map(SourceText::of_set)).collect(),
             tree: None,
             scenarios: None,
+            decisions: None,
             assumptions: Vec::new(),
         }
     }

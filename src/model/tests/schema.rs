@@ -201,6 +201,7 @@ fn it_names_every_section_and_describes_every_key() {
     let all = [
         "config",
         "currency",
+        "decisions",
         "deployments",
         "doubts",
         "failure_rates",

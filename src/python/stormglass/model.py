@@ -281,6 +281,7 @@ class Model(Searches):
         self,
         others: Model | Iterable[Model] | Mapping[str, Model | Changes] = (),
         *,
+        decision: str | None = None,
         setting: Texts = (),
         scenario: Texts = (),
         seed: int | None = None,
@@ -301,8 +302,10 @@ class Model(Searches):
         Args:
             others: Models, which are called B, C and so on. Or, by name, models or changes of
                 this one: `{"once": {"policies.charge.retry.attempts": 1}}`.
-            setting: The scenarios of this model that are settings to choose from. With it, nothing
-                unnamed is added, and the row without a fault is always there.
+            decision: One of the model's `decisions`. Without anything else to compare, all of them
+                are answered.
+            setting: The options or scenarios of this model that are settings to choose from. With
+                it, nothing unnamed is added, and the row without a fault is always there.
             scenario: The scenarios to compare them in, or `"all"`. Without `others` or `setting`,
                 the scenarios that change neither faults nor load are the settings.
             replications: Runs of each setting, or with `precision` their initial number; by
@@ -327,6 +330,7 @@ class Model(Searches):
             correction=correction,
             as_assumed=as_assumed,
             time=optional(time),
+            decision=decision,
             setting=texts(setting) or None,
             scenario=texts(scenario),
             verbose=verbose,

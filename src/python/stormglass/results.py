@@ -74,9 +74,10 @@ class Run(Result):
 
 
 class Comparison(Result):
-    """Settings under the same random numbers. Tables: `differences`, `replications`, `ranking`.
+    """Settings under the same random numbers. Tables: `consequences`, `differences`, `ranking`.
 
-    With several scenarios, `by_scenario` and the table `scenarios` take the place of `ranking`.
+    The table `replications` has each run. With several scenarios, `by_scenario` and the table
+    `scenarios` take the place of `ranking`.
     """
 
     settings: list[Json]
@@ -87,6 +88,10 @@ class Comparison(Result):
     """Its `settings` are the best first, each with its `name`, `rank`, `metrics` and `timeline`."""
     by_scenario: Json
     """Its `settings` are the best first. Each of its `scenarios` has `metrics` by setting."""
+    consequences: Json
+    """The `choice`, and the `rows` that have a miss or in which the settings clearly differ."""
+    decisions: list[Json]
+    """Each of several decisions, with all of these keys. The others then repeat the first."""
     seed: int
     replications: int
 

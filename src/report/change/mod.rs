@@ -4,15 +4,16 @@ pub(crate) mod chart;
 
 use crate::media::chart::Chart;
 use crate::media::data::DataTable;
-use crate::media::document::{Document, Media, Table};
+use crate::media::document::{Document, Media};
 use crate::media::{Error, File};
+use crate::sections::consequences;
 use crate::style::Tone;
 use crate::units::amount::Amount;
-use crate::units::{figure, joined, listed, only_if, plural};
+use crate::units::{joined, listed, only_if, plural};
 use crate::words::metric::{from_to, metric};
 use study::change::{Change, ChangeCase, ChangeOutcome, ChangedFigure};
 
-/// The most cases of each outcome that a summary shows.
+/// The most changes and remarks that a summary shows.
 const SHOWN: usize = 4;
 
 /// The verdict, and the cases that differ.
@@ -28,7 +29,7 @@ pub fn change_document(record: &Change) -> Document {
         doc.only(Media::HTML, |doc| doc.items(2, &depends(record)));
         doc.pictures(vec![chart::picture(record)]);
         doc.html_section("figures", "Metrics");
-        figures(record, doc);
+        consequences::write(&record.consequences(), "change.csv", doc);
         doc.only(Media::SUMMARY, |doc| doc.items(2, &depends(record)));
         if let Some(worst) = record
             .cases
@@ -43,36 +44,6 @@ pub fn change_document(record: &Change) -> Document {
         doc.violations(record.violations);
         doc.warnings(&warnings(record));
     })
-}
-
-/// A table, which is too wide for a terminal: there each row is a sentence.
-fn figures(record: &Change, doc: &mut Document) {
-    let deciding = Vec::from_iter(differing(record));
-    let table = Table::of(all_figures(record))
-        .id("all")
-        .column("case", |(case, _)| case.name.clone())
-        .column("verdict", |(_, one)| one.outcome.name().to_owned())
-        .column("metric", |(_, one)| name_of(one))
-        .column("before", |(_, one)| values(one).0)
-        .column("after", |(_, one)| values(one).1)
-        .column("difference", |(_, one)| difference(one))
-        .summary_rows(|_, (_, one)| deciding.iter().any(|(_, it)| std::ptr::eq(*it, one)));
-    doc.only(Media::WIDE, |doc| table.write(doc));
-    doc.only(Media::TERMINAL, |doc| {
-        if !deciding.is_empty() {
-            doc.gap();
-        }
-        for (case, one) in deciding {
-            let (tone, (old, new)) = (tone(case.outcome), values(one));
-            let (name, outcome) = (&case.name, case.outcome.name());
-            let figure = format!("{} {old} → {new} ({})", name_of(one), difference(one));
-            doc.item(
-                tone,
-                2,
-                &format!("{} {name}: {outcome}, {figure}", tone.sign()),
-            );
-        }
-    });
 }
 
 /// The Markdown, the table and the chart.
@@ -99,14 +70,6 @@ pub fn change_files(record: &Change) -> Result<Vec<File>, Error> {
 fn all_figures(record: &Change) -> Vec<(&ChangeCase, &ChangedFigure)> {
     let cases = record.cases.iter();
     Vec::from_iter(cases.flat_map(|case| case.figures.iter().map(move |one| (case, one))))
-}
-
-/// The first cases of each outcome but `same`, each with the figure that decides.
-fn differing(record: &Change) -> impl Iterator<Item = (&ChangeCase, &ChangedFigure)> {
-    let alike = record.cases.chunk_by(|a, b| a.outcome == b.outcome);
-    let shown = alike.flat_map(|cases| cases.iter().take(SHOWN));
-    let shown = shown.filter(|case| case.outcome != ChangeOutcome::Same);
-    shown.filter_map(|case| Some((case, case.figures.first()?)))
 }
 
 pub(crate) fn title(record: &Change) -> String {
@@ -138,7 +101,7 @@ fn effect(record: &Change) -> Option<String> {
         .iter()
         .find(|case| is_clear && case.outcome == record.outcome)?;
     let one = case.figures.first()?;
-    let effect = from_to(&name_of(one), one.unit, one.old, one.new);
+    let effect = from_to(&metric(&one.metric, true), one.unit, one.old, one.new);
     Some(format!("{effect} ({})", case.name))
 }
 
@@ -155,22 +118,6 @@ const fn tone(outcome: ChangeOutcome) -> Tone {
         ChangeOutcome::Better | ChangeOutcome::Same => Tone::Good,
         ChangeOutcome::Unclear => Tone::Warning,
     }
-}
-
-fn name_of(one: &ChangedFigure) -> String {
-    match one.metric.strip_suffix(".full_answers") {
-        Some(workload) => format!("non-degraded responses of {workload}"),
-        None if one.metric == "orders.lost" => {
-            "incomplete orders that are reported as done".to_owned()
-        }
-        None => metric(&one.metric, true),
-    }
-}
-
-/// Before and after.
-fn values(one: &ChangedFigure) -> (String, String) {
-    let shown = |value| figure(value, one.unit, None);
-    (shown(one.old), shown(one.new))
 }
 
 pub(crate) fn difference(one: &ChangedFigure) -> String {

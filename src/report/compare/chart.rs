@@ -2,7 +2,7 @@
 //! percentage points cannot share one; zero is in the middle of each.
 
 use super::changes;
-use super::sentences::{is_doubtful, is_significant, several};
+use super::sentences::{effect_size, is_doubtful, is_noticed, is_significant, key, several};
 use crate::media::Error;
 use crate::media::chart::picture::{Body, Column, Interval, Picture};
 use crate::media::chart::plot::{Axis, Color, measure};
@@ -13,10 +13,10 @@ use crate::units::{listed, only_if};
 use crate::words::metric::metric;
 use crate::words::slo::missing;
 use itertools::Itertools;
-use study::Unit;
 use study::compare::{Comparison, Difference, SettingRecord, Verdict};
+use study::{Kind, Unit};
 
-/// With more metrics, only those with a significant difference are drawn, in up to three rows of so many.
+/// Of more metrics, those with the largest differences are drawn, and those of users first.
 const MAX_METRICS: usize = 6;
 
 pub(crate) fn picture(record: &Comparison) -> Picture {
@@ -31,16 +31,18 @@ pub(crate) fn picture(record: &Comparison) -> Picture {
         0 | 1 => "difference and its 95 % interval".to_owned(),
         n => format!("differences with simultaneous 95 % intervals ({n} of them)"),
     };
-    // Of many metrics, those in which no setting differs would only take the room of the others.
+    // Of many metrics, those that hardly differ would only take the room of the others.
     let all = || record.differences.iter();
-    let is_crowded =
-        all().map(|d| &d.metric).unique().count() > MAX_METRICS && all().any(is_significant);
-    let shown = all().filter(|d| !is_crowded || is_significant(d));
-    let metrics = shown
-        .map(|it| &*it.metric)
-        .unique()
-        .sorted_by_key(|name| only_if(is_crowded, Some(crate::compare::ranking::place(name))))
-        .take(3 * MAX_METRICS);
+    let is_crowded = all().map(|d| &d.metric).unique().count() > MAX_METRICS;
+    let size = |d: &Difference| only_if(is_crowded && is_significant(d), effect_size(d));
+    let has_main = is_crowded && all().any(is_noticed);
+    let shown = all().filter(|d| !has_main || is_noticed(d));
+    let by_size = shown.sorted_by(|a, b| {
+        (key(a).kind != Kind::Workload && is_crowded)
+            .cmp(&(key(b).kind != Kind::Workload && is_crowded))
+            .then(size(b).total_cmp(&size(a)))
+    });
+    let metrics = by_size.map(|it| &*it.metric).unique().take(MAX_METRICS);
     let several = several(record);
     let columns = metrics.map(|name| {
         let of = |setting: &&str| {
@@ -64,7 +66,7 @@ pub(crate) fn picture(record: &Comparison) -> Picture {
         about += ", grey: only by degraded or missing responses";
     }
     about += ", hollow: not significant";
-    about += only_if(is_crowded, " · main differences only");
+    about += only_if(is_crowded, " · differences.csv has all metrics");
     let others = record.settings.iter().skip(1);
     let verdicts = others.map(|setting| Some(setting.objectives.as_ref()?.verdict));
     let body = Body::intervals(rows.into_iter().zip(verdicts), columns.collect());

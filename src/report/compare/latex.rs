@@ -1,53 +1,56 @@
 //! A comparison as a table for a paper: a row for each setting, and a column for each metric.
 
+use super::decision::{Answered, unit};
 use super::page::warnings;
-use super::{ranking, scenarios};
 use crate::media::latex::{Latex, PaperColumn, PaperTable};
 use crate::units::{only_if, recovered_of, recovery_time};
 use crate::words::metric::{is_maximum, metric};
 use itertools::{Itertools, iproduct};
 use std::collections::BTreeMap;
-use study::compare::Comparison;
+
 use study::record::Estimate;
-use study::{Ranking, ScenarioTable};
 
 /// The estimates of a row, by metric.
 type Row<'a> = Option<&'a BTreeMap<String, Estimate>>;
 
-/// The ranked settings.
-pub fn ranking_latex(record: &Comparison, ranking: &Ranking) -> Latex {
-    let settings = || ranking.settings.iter();
-    let names = vec![PaperColumn::of_texts(
-        "setting",
-        settings().map(|it| &it.name),
-    )];
-    let rows = Vec::from_iter(settings().map(|it| Some(&it.metrics)));
-    latex(
-        &[record],
-        names,
-        &rows,
-        &ranking::table_metrics(record, ranking),
+/// A table for each decision, with the metrics that have a row in its consequences.
+pub fn decision_latex(all: &[Answered]) -> Latex {
+    let records = all
+        .iter()
+        .flat_map(|it| &it.table.scenarios)
+        .map(|row| &row.comparison);
+    let notes =
+        records.flat_map(|record| record.stopped.clone().into_iter().chain(warnings(record)));
+    Latex::of(
+        &Vec::from_iter(all.iter().map(paper_table)),
+        notes.unique().collect(),
     )
 }
 
-/// The settings in each scenario.
-pub fn scenarios_latex(table: &ScenarioTable) -> Latex {
+fn paper_table(
+    Answered {
+        table,
+        consequences,
+        is_single,
+        ..
+    }: &Answered,
+) -> PaperTable {
     let cells = || iproduct!(&table.scenarios, &table.settings);
-    let names = vec![
-        PaperColumn::of_texts("scenario", cells().map(|(row, _)| &row.name)),
-        PaperColumn::of_texts("setting", cells().map(|(_, setting)| &setting.name)),
-    ];
+    let scenarios = PaperColumn::of_texts("scenario", cells().map(|(row, _)| &row.name));
+    let settings = PaperColumn::of_texts("setting", cells().map(|(_, setting)| &setting.name));
+    let names = Vec::from_iter(
+        (!is_single)
+            .then_some(scenarios)
+            .into_iter()
+            .chain([settings]),
+    );
     let rows = Vec::from_iter(cells().map(|(row, setting)| row.metrics.get(&setting.name)));
+    let metrics = consequences.rows.iter().map(|row| &row.metric).unique();
+    let metrics = metrics.filter(|name| rows.iter().flatten().any(|row| row.contains_key(*name)));
+    let metrics = Vec::from_iter(
+        metrics.filter(|name| table.named_metrics.is_empty() || table.named_metrics.contains(name)),
+    );
     let records = Vec::from_iter(table.scenarios.iter().map(|row| &row.comparison));
-    latex(&records, names, &rows, &scenarios::table_metrics(table))
-}
-
-fn latex(
-    records: &[&Comparison],
-    names: Vec<PaperColumn>,
-    rows: &[Row<'_>],
-    metrics: &[String],
-) -> Latex {
     let several = records
         .iter()
         .any(|record| super::sentences::several(record));
@@ -68,20 +71,14 @@ fn latex(
     );
     let figures = metrics
         .iter()
-        .map(|name| column(name, several, rows))
+        .map(|name| column(name, several, &rows))
         .collect();
-    let all = records
-        .iter()
-        .flat_map(|record| record.stopped.clone().into_iter().chain(warnings(record)));
-    Latex::of(
-        &[PaperTable {
-            caption,
-            names,
-            span: String::new(),
-            figures,
-        }],
-        all.unique().collect(),
-    )
+    PaperTable {
+        caption,
+        names,
+        span: String::new(),
+        figures,
+    }
 }
 
 fn column(name: &str, several: bool, rows: &[Row<'_>]) -> PaperColumn {
@@ -91,8 +88,7 @@ fn column(name: &str, several: bool, rows: &[Row<'_>]) -> PaperColumn {
             .unwrap_or_default()
     };
     let estimates = Vec::from_iter(rows.iter().map(|row| estimate(row, name)));
-    let mut column =
-        PaperColumn::of_estimates(&metric(name, several), scenarios::unit(name), &estimates);
+    let mut column = PaperColumn::of_estimates(&metric(name, several), unit(name), &estimates);
     for ((text, row), own) in column.cells.iter_mut().zip(rows).zip(estimates) {
         let share = recovered_of(name).and_then(|share| estimate(row, &share).mean);
         *text = recovery_time(own.mean.map(|_| text.clone()), share);

@@ -1,14 +1,14 @@
 //! A comparison as files: verdicts in words, their figures, tables and a chart.
 
+mod appendix;
 pub(crate) mod chart;
+pub(crate) mod decision;
 pub(crate) mod latex;
+mod map;
 mod over_time;
 pub(crate) mod overall;
 mod page;
-pub(crate) mod ranking;
-mod record;
-mod runs;
-pub(crate) mod scenarios;
+
 pub(crate) mod sentences;
 
 pub use page::compare_document;

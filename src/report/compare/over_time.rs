@@ -4,7 +4,7 @@ use crate::media::chart::picture::{Body, Picture};
 use crate::media::chart::plot::{
     Axis, Band, Color, Curve, CurveKind, Pattern, Plot, Shade, ValueFormat, places, values,
 };
-use crate::media::document::{Document, WIDE};
+use crate::media::document::{Document, Media, WIDE};
 use crate::media::sparkline;
 use crate::style::Tone;
 use crate::units::{clock, joined, only_if, plural};
@@ -13,7 +13,7 @@ use itertools::{Itertools, chain};
 use std::collections::BTreeMap;
 use study::compare::Comparison;
 use study::record::Estimate;
-use study::{Ranking, ScenarioTable, SettingTimeline};
+use study::{ScenarioTable, SettingTimeline};
 use unicode_width::UnicodeWidthStr;
 
 /// Each has two or three panels.
@@ -30,7 +30,7 @@ type Series = BTreeMap<String, Vec<Option<f64>>>;
 /// The settings in one scenario.
 pub(super) struct OverTime<'a> {
     record: &'a Comparison,
-    scenario: Option<&'a str>,
+    pub(super) scenario: Option<&'a str>,
     /// What its files are called after `settings-`, if a comparison has several charts.
     file: Option<String>,
     /// The baseline, and then the best others.
@@ -49,23 +49,8 @@ struct Panel<'a> {
 }
 
 impl<'a> OverTime<'a> {
-    /// `None` without a ranking, as in older folders.
-    pub(super) fn of_ranking(record: &'a Comparison, ranking: &'a Ranking) -> Option<Self> {
-        let all = ranking.settings.iter();
-        let baseline = all
-            .clone()
-            .find(|own| own.name == record.settings[0].name)?;
-        Some(Self {
-            record,
-            scenario: ranking.scenario.as_deref(),
-            file: None,
-            settings: shown(record, all.map(|own| (&*own.name, &own.timeline))),
-            metrics: &baseline.metrics,
-        })
-    }
-
-    /// One for each scenario that separates the settings.
-    pub(super) fn of_table(table: &'a ScenarioTable) -> Vec<Self> {
+    /// One for each scenario that separates the settings. That of a comparison which `is_single` has no name of its own.
+    pub(super) fn of_table(table: &'a ScenarioTable, is_single: bool) -> Vec<Self> {
         let stem = |name: &str| crate::media::chart::stem("", name).to_lowercase();
         let stems = table.scenarios.iter().map(|row| stem(&row.name)).counts();
         let charts = table.scenarios.iter().zip(1..).filter_map(|(row, number)| {
@@ -74,8 +59,8 @@ impl<'a> OverTime<'a> {
             let number = only_if(stems[&stem(&row.name)] > 1, format!("-{number}"));
             Some(Self {
                 record: &row.comparison,
-                scenario: Some(&row.name),
-                file: Some(row.name.clone() + &number),
+                scenario: Some(&*row.name).filter(|name| !name.is_empty()),
+                file: (!is_single).then(|| row.name.clone() + &number),
                 settings: shown(&row.comparison, all),
                 metrics: row.metrics.get(&row.comparison.settings[0].name)?,
             })
@@ -228,8 +213,14 @@ impl<'a> OverTime<'a> {
         }
     }
 
+    /// Markdown has its most telling panel as text.
+    pub(super) fn write(&self, doc: &mut Document) {
+        doc.pictures([self.picture()]);
+        doc.only(Media::MARKDOWN, |doc| self.write_lines(doc));
+    }
+
     /// The panel in which the settings differ most, as a line of text for each.
-    pub(super) fn write_lines(&self, doc: &mut Document) {
+    fn write_lines(&self, doc: &mut Document) {
         let spread = |panel: &Panel<'_>| {
             let spread = self.spread(*panel);
             (

@@ -20,6 +20,9 @@ const MAX_TABLES: usize = 6;
 /// The number of differences in all verdicts together that HTML does not fold.
 const UNFOLDED: usize = 6;
 
+/// A heading is broken into lines of about so many letters.
+const HEADING_WIDTH: usize = 10;
+
 /// Verdicts first, then the figures, then how they were measured.
 pub fn compare_document(record: &Comparison) -> Document {
     with_opening(record, |doc| pairs(record, doc), |_| {})
@@ -219,7 +222,7 @@ pub(crate) fn changes<'r>(setting: &'r SettingRecord, first: &SettingRecord) -> 
 }
 
 /// Which settings meet the objectives of their models; only in HTML if no model has objectives.
-fn settings(record: &Comparison, doc: &mut Document) {
+pub(super) fn settings(record: &Comparison, doc: &mut Document) {
     let verdict = |setting: &SettingRecord| Some(setting.objectives.as_ref()?.verdict);
     let table = Table::of(&record.settings)
         .id("settings-table")
@@ -294,8 +297,7 @@ pub(super) fn figures<'r>(
     };
     let heading = format!("{} - {}", setting.name, first.name);
     let heading = heading.chars().nth(24).map_or(&*heading, |_| "difference");
-    let [baseline, own] =
-        [first, setting].map(|it| broken(&it.name, super::ranking::HEADING_WIDTH));
+    let [baseline, own] = [first, setting].map(|it| broken(&it.name, HEADING_WIDTH));
     table(&first.name, &setting.name, heading)
         .column("paired", |d| {
             Cell::number(|ratio| three_digits(ratio) + "×", d.variance_ratio)
@@ -318,7 +320,7 @@ fn value(d: &Difference, value: Option<f64>, setting: &SettingRecord) -> Cell {
 }
 
 /// How certain the figures are.
-fn method(record: &Comparison) -> [String; 2] {
+pub(super) fn method(record: &Comparison) -> [String; 2] {
     let tests = match record.family {
         0 => "nothing could be tested".to_owned(),
         1 => "one difference was tested, at 95 %; ± is its interval".to_owned(),

@@ -5,7 +5,7 @@ use crate::media::document::{Document, Table};
 use crate::sections::slo_cells::{marked, short_percent, signs, slo_cell};
 use crate::units::{NOTHING, joined, listed};
 use crate::words::capital;
-use crate::words::ranking::{Conditions, lead};
+use crate::words::ranking::lead;
 use crate::words::slo::label_of;
 use itertools::{Itertools, chain};
 use study::explain::{Cure, CureSearch};
@@ -176,7 +176,7 @@ fn order(fixes: &[&Cure], table: &FixTable) -> String {
         .today
         .iter()
         .map(|cell| heading(cell.condition, table));
-    let columns = Conditions::scenarios(columns);
+    let columns = Vec::from_iter(columns.map(str::to_owned));
     let reason = (1..)
         .zip(&fixes[1.min(fixes.len())..])
         .find_map(|(above, fix)| {

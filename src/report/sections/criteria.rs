@@ -1,29 +1,10 @@
-//! What a ranking follows from: as a row of a table, and as a file.
+//! What a ranking follows from: as a shade, and as a file.
 
 use crate::media::data::DataTable;
-use crate::media::document::Cell;
+
 use crate::media::{Error, File};
-use crate::units::three_digits;
-use itertools::Itertools;
+
 use study::{Criterion, Placing, RankInput};
-
-/// The heading of the [`shortfalls`].
-pub(crate) const SHORTFALL: &str = "points short";
-
-/// A cell for each setting; `None` if none falls short.
-pub(crate) fn shortfalls<S>(settings: &[Placing<S>]) -> Option<Vec<Cell>> {
-    let points = settings.iter().map(|own| {
-        let terms = own
-            .inputs
-            .iter()
-            .filter(|it| it.criterion == Criterion::Shortfall);
-        terms
-            .filter_map(|it| it.loss)
-            .fold(0.0, |sum, loss| sum + 100.0 * loss)
-    });
-    let cells = points.clone().map(|own| Cell::number(three_digits, own));
-    points.clone().any(|own| own > 0.0).then(|| cells.collect())
-}
 
 /// How strongly the cell of a setting under a condition is shaded, from 0 to 1: by its shortfall, or without any by its lost work.
 /// The root keeps a small miss visible beside a collapse.
@@ -41,35 +22,6 @@ pub(crate) fn shade<S>(settings: &[Placing<S>], setting: usize, condition: usize
         .flat_map(|own| &own.inputs);
     let own = own.filter(|it| it.criterion == criterion && it.condition == Some(condition));
     own.filter_map(|it| it.loss).sum::<f64>().min(1.0).sqrt()
-}
-
-/// For each resource of which the settings need different amounts: its name, and a cell for each setting.
-pub(crate) fn resources<S>(settings: &[Placing<S>]) -> Vec<(String, Vec<Cell>)> {
-    fn costs<S>(own: &Placing<S>) -> impl Iterator<Item = &RankInput> {
-        own.inputs
-            .iter()
-            .filter(|it| it.criterion == Criterion::Cost)
-    }
-    let names = settings
-        .iter()
-        .flat_map(costs)
-        .map(|it| &it.metric)
-        .unique();
-    Vec::from_iter(names.filter_map(|name| {
-        let amounts = (settings.iter()).map(|own| costs(own).find(|it| it.metric == *name)?.loss);
-        let differs = !amounts
-            .clone()
-            .map(|amount| amount.map(three_digits))
-            .all_equal();
-        differs.then(|| {
-            (
-                name.clone(),
-                amounts
-                    .map(|amount| Cell::number(three_digits, amount))
-                    .collect(),
-            )
-        })
-    }))
 }
 
 /// `criteria.csv`; nothing without a ranking.

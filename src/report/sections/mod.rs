@@ -2,6 +2,7 @@
 
 pub(crate) mod advice;
 pub mod assumptions;
+pub(crate) mod consequences;
 pub(crate) mod criteria;
 pub(crate) mod notes;
 pub(crate) mod objectives;

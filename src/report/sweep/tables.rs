@@ -29,7 +29,7 @@ pub fn sweep_files(outline: &Outline, record: &SweepRecord) -> Result<Vec<File>,
     Ok(files)
 }
 
-/// It names settings and conditions by their values: `PATH=VALUE; PATH=VALUE`.
+/// The criteria and the consequences. They name settings and conditions by their values: `PATH=VALUE; PATH=VALUE`.
 fn criteria(outline: &Outline, record: &SweepRecord) -> Result<Vec<File>, Error> {
     let ranking = super::Ranking::of(outline, record);
     let name = |cell: &usize, axes: &[usize]| {
@@ -44,7 +44,12 @@ fn criteria(outline: &Outline, record: &SweepRecord) -> Result<Vec<File>, Error>
     let decision = ranking.decision.map(|cell| name(cell, &ranking.choices));
     let conditions = conditions.collect_vec();
     let table = crate::sections::criteria::table(&decision.standings, &conditions);
-    table.map_or(Ok(Vec::new()), |it| it.files("criteria", &about(outline)))
+    let mut files = table.map_or(Ok(Vec::new()), |it| it.files("criteria", &about(outline)))?;
+    if let Some(table) = ranking.consequences(outline, record, &|cell, axes| name(&cell, axes)) {
+        let data = crate::sections::consequences::data(&table);
+        files.extend(data.files("consequences", &about(outline))?);
+    }
+    Ok(files)
 }
 
 /// The metadata of a typed file: the plan, and the paths of the axes' columns.

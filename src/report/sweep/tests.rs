@@ -38,11 +38,12 @@ fn the_page_says_which_setting_to_take_and_names_it_in_every_table() {
     let (head, tables) = page.split_once("\n\n").unwrap();
     let head = Vec::from_iter(head.split_whitespace()).join(" ");
     for says in [
-        "6 cells of 3 runs, best first ✓ take `consecutive 5, half_open_calls 1`: it meets the SLOs It is ahead of `consecutive 5, failsafe` because it has a lower p99, mainly for `bystanders`.",
+        "`consecutive 5, half_open_calls 1` ranks first",
         "--set 'policies.guarded.circuit_breaker={window: {consecutive: 5}, open_for: 5s, half_open_calls: 1}'",
     ] {
         assert!(head.contains(says), "no {says:?} in\n{page}");
     }
+    let (_, tables) = tables.split_once("first column.\n\n").unwrap();
     assert!(!tables.contains(['{', '…']), "{page}");
     let best_first = [
         "consecutive 5, half_open_calls 1",
@@ -73,12 +74,11 @@ fn the_page_says_which_setting_to_take_and_names_it_in_every_table() {
 #[test]
 fn a_setting_is_taken_only_if_it_meets_the_objectives() {
     let with = |target| advice(grid(&[ATTEMPTS]), &[("users.availability", target)]);
-    assert!(with(0.99).starts_with("take attempts 3"));
-    assert!(with(0.979).contains("unclear for 1, missed by 1"));
-    assert!(with(0.999).starts_with("attempts 3 ranks first, but it is unclear"));
+    assert!(with(0.99).starts_with("Take `attempts 3`. It meets"));
+    assert!(with(0.999).starts_with("Take `attempts 3`. These runs cannot tell"));
     let missed = advice(grid(&[ATTEMPTS]), &[("users.latency.p99", 10.0)]);
     assert!(
-        missed.starts_with("no setting meets") && missed.ends_with("p99 21 ms (wanted ≤ 10 ms)"),
+        missed.contains("Each setting misses an SLO") && missed.contains("✗ 21 ms"),
         "{missed}"
     );
 }
@@ -87,10 +87,9 @@ fn a_setting_is_taken_only_if_it_meets_the_objectives() {
 fn a_load_is_no_choice() {
     let with = |sweep, target| advice(sweep, &[("users.availability", target)]);
     assert!(
-        with(grid(&[ATTEMPTS, RATE]), 0.97)
-            .starts_with("take attempts 3: it meets the SLOs at all values of rate")
+        with(grid(&[ATTEMPTS, RATE]), 0.97).starts_with("Take `attempts 3`. It meets its SLOs.")
     );
-    assert!(with(grid(&[ATTEMPTS, RATE]), 0.99).ends_with("at rate 100/s it misses: users availability 97.9 % (wanted ≥ 99 %)\nit meets them at rate 50/s"));
+    assert!(with(grid(&[ATTEMPTS, RATE]), 0.99).contains("misses an SLO in `rate 100/s`"));
     assert_eq!(
         with(grid(&[RATE]), 0.99),
         "the SLOs are met in 1 of 2 cells, missed in 1"
@@ -122,7 +121,7 @@ fn of_instances_the_fewest_that_are_enough_are_taken() {
 fn advice_says_what_it_does_not_know() {
     let text = advice(grid(&[ATTEMPTS]), &[]);
     assert!(
-        text.starts_with("attempts 3 ranks first; the model has no SLOs"),
+        text.starts_with("Take `attempts 3`. The model has no SLOs."),
         "{text}"
     );
     // A step along either axis has the same effect.
@@ -131,19 +130,19 @@ fn advice_says_what_it_does_not_know() {
         swept(&[ATTEMPTS, timeout], &[vec![0, 1], vec![1, 0]]),
         &[("users.latency.p99", 99.0)],
     );
-    let details = Vec::from_iter(text.lines().skip(1));
-    let expected = [
-        "It is as good as attempts 2, timeout 1s.",
-        "it fails 2.1 % of the requests of users, which no SLO limits",
-    ];
-    assert_eq!(details, expected);
+    assert!(
+        text.contains("no gain over `attempts 2, timeout 1s`"),
+        "{text}"
+    );
+    // No SLO limits the failures, and both settings have them.
+    assert!(text.contains("97.9 %"), "{text}");
 }
 
 #[test]
-fn markdown_has_the_metrics_in_one_table() {
+fn markdown_has_the_consequences_and_one_table_of_metrics() {
     let (outline, record) = breakers();
     let markdown = sweep_document(&outline, &record).markdown();
-    assert_eq!(markdown.matches("\n| --- |").count(), 1, "{markdown}");
+    assert_eq!(markdown.matches("\n| --- |").count(), 2, "{markdown}");
     for figure in &record.figures {
         let heading = format!("| {} |", figure.name);
         assert!(markdown.contains(&heading), "no {heading:?} in\n{markdown}");

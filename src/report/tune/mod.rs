@@ -8,7 +8,7 @@ use crate::media::data::{Cells, DataTable};
 use crate::media::document::{Cell, Document, Media, Table};
 use crate::media::{Error, File};
 use crate::sections::advice::to_try;
-use crate::sections::criteria;
+use crate::sections::{consequences, criteria};
 use crate::style::verdict_mark;
 use itertools::Itertools;
 use study::tune::{Tested, Tune};
@@ -22,6 +22,10 @@ pub fn tune_document(record: &Tune) -> Document {
     Document::write(|doc| {
         doc.title(&title(record));
         doc.verdict(headline(record), &details(record));
+        if let Some(table) = &record.consequences {
+            consequences::write(table, "consequences.csv", doc);
+            doc.note(&words::runner_up(record).unwrap_or_default());
+        }
         doc.html_section("goals", "Goals");
         doc.pictures(chart::pictures(record));
         doc.html_section("setting", "Setting");
@@ -97,6 +101,9 @@ fn table<'a>(record: &Tune, settings: &'a [Tested], best: &str) -> Table<(usize,
 pub fn tune_files(record: &Tune) -> Result<Vec<File>, Error> {
     let mut files = crate::sections::advice::patches(advice(record), 1);
     files.push(data(record, &record.tried).csv("tune")?);
+    if let Some(table) = &record.consequences {
+        files.push(consequences::data(table).csv("consequences")?);
+    }
     if !record.front.is_empty() {
         files.push(data(record, &record.front).csv("front")?);
     }

@@ -2,14 +2,15 @@
 
 use crate::sections::advice::missing_patch;
 use crate::sections::assumptions::side;
+use crate::sections::consequences::price;
 use crate::style::Tone;
 use crate::sweep::ending;
 use crate::units::amount::Amount;
 use crate::units::interval::{figure_within, half_width};
 use crate::units::{bound, count, figure, listed, only_if, plural};
-use crate::words::ranking::{Conditions, reasons};
 use crate::words::search::{assumed_stateless, measured, metric, other_answer, setting};
 use itertools::Itertools;
+use study::Choice;
 use study::advice::Advice;
 use study::objectives::Verdict;
 use study::tune::{Dependence, Standing, Tested, Tune, TuneOutcome};
@@ -64,6 +65,14 @@ pub(crate) fn headline(record: &Tune) -> (Tone, String) {
                 record.front.len()
             ),
         ),
+        TuneOutcome::Found
+            if record
+                .consequences
+                .as_ref()
+                .is_some_and(|it| it.choice == Choice::TradeOff) =>
+        {
+            (Tone::Warning, format!("a trade-off; first is {changes}"))
+        }
         TuneOutcome::Found => (tone(best), changes),
         TuneOutcome::KeepToday => (tone(&record.today), "keep the baseline".to_owned()),
         TuneOutcome::NothingMeets => {
@@ -90,14 +99,13 @@ fn is_complete(record: &Tune) -> bool {
     record.space == Some(record.tried.len() as u64)
 }
 
-/// The figures of the best setting and of today's, ties, bounds, and what the answer depends on.
+/// The price, the bounds of the search, and what the answer depends on.
 pub(crate) fn details(record: &Tune) -> Vec<String> {
     let (today, best) = (&record.today, record.best.as_ref().unwrap_or(&record.today));
-    let goals = record.goals.iter().enumerate();
     let is_today = best.settings == today.settings;
     let is_advised = is_today || is_changed(record) || record.outcome == TuneOutcome::Unfinished;
-    let which = if is_advised { "" } else { "best tried: " };
-    let mut lines = Vec::from_iter(goals.map(|(at, goal)| {
+    let which = only_if(!is_advised, "best tried: ");
+    let mut lines = Vec::from_iter(record.goals.iter().enumerate().map(|(at, goal)| {
         let figures = if is_today {
             value(record, today, at)
         } else {
@@ -105,45 +113,10 @@ pub(crate) fn details(record: &Tune) -> Vec<String> {
         };
         format!("{which}{} {figures}", goal.name)
     }));
-    if !is_today && (is_advised || best.verdict != Verdict::Met) {
+    lines.extend(record.consequences.iter().flat_map(price));
+    // A search that was stopped, or stored by an older version, has no table.
+    if record.consequences.is_none() || best.cut.is_some() || is_advised && !best.holds {
         lines.push(format!("{which}{}", objectives(record, best)));
-    }
-    lines.push(format!("the baseline {}", objectives(record, today)));
-    if let Some(decision) = &record.decision {
-        let answer = if is_advised { best } else { today };
-        let mut decision = decision.clone();
-        // The line of the goal has its own interval for the gain over the baseline.
-        if let Some(lead) = decision
-            .lead
-            .as_mut()
-            .filter(|lead| lead.over == today.labels)
-        {
-            lead.difference = Default::default();
-        }
-        lines.splice(
-            ..0,
-            reasons(
-                &decision.map(|labels| {
-                    if *labels == today.labels {
-                        "the baseline".to_owned()
-                    } else if *labels == answer.labels {
-                        "this setting".to_owned()
-                    } else {
-                        let changes = changed_labels(record, labels, answer);
-                        format!(
-                            "the same with {}",
-                            changes.as_deref().unwrap_or("fewer changes")
-                        )
-                    }
-                }),
-                &Conditions::scenarios(
-                    record
-                        .cases
-                        .iter()
-                        .map(|name| if name.is_empty() { "no scenario" } else { name }),
-                ),
-            ),
-        );
     }
     if is_advised {
         lines.extend(remarks(record, best));
@@ -154,6 +127,19 @@ pub(crate) fn details(record: &Tune) -> Vec<String> {
         lines.push(hint.to_owned());
     }
     lines
+}
+
+/// The values in which the runner-up of the table differs from the answer.
+pub(crate) fn runner_up(record: &Tune) -> Option<String> {
+    let mut all = record
+        .decision
+        .as_ref()?
+        .standings
+        .iter()
+        .map(|it| &it.setting);
+    let answer = all.next()?;
+    let changes = changed_labels(record, all.find(|it| **it != record.today.labels)?, answer)?;
+    Some(format!("The runner-up has {changes}."))
 }
 
 /// What may be better.
@@ -250,11 +236,15 @@ pub(crate) fn names(record: &Tune) -> Vec<String> {
 
 /// The values of a setting that another does not have: `timeout 40ms, attempts 4`.
 pub(crate) fn changes(record: &Tune, own: &Tested, other: &Tested) -> String {
-    changed_labels(record, &own.labels, other).unwrap_or_else(|| "the baseline".to_owned())
+    changed_labels(record, &own.labels, &other.labels).unwrap_or_else(|| "the baseline".to_owned())
 }
 
-fn changed_labels(record: &Tune, own: &[Option<String>], other: &Tested) -> Option<String> {
-    let all = names(record).into_iter().zip(own.iter().zip(&other.labels));
+fn changed_labels(
+    record: &Tune,
+    own: &[Option<String>],
+    other: &[Option<String>],
+) -> Option<String> {
+    let all = names(record).into_iter().zip(own.iter().zip(other));
     let new = all.filter(|(_, (own, other))| own != other);
     let new = new.filter_map(|(name, (own, _))| Some(format!("{name} {}", own.as_ref()?)));
     listed(new, MAX_LISTED, ", ")

@@ -5,12 +5,16 @@ use study::{Figure, Kind, MetricKey, Statistic, Unit};
 
 /// `p99 of shoppers`, `lost messages of mail`. A workload or a transaction is named only if there are `several`.
 pub(crate) fn metric(name: &str, several: bool) -> String {
+    if let Some(workload) = name.strip_suffix(".full_answers") {
+        return format!("non-degraded responses of {workload}");
+    }
     let Some((key, what)) = MetricKey::parse(name).and_then(|key| Some((key, words(key)?))) else {
         return name.to_owned();
     };
     match key.kind {
         Kind::Orders | Kind::Cascade => what,
         Kind::Workload | Kind::Transaction if !several && key.harm().is_none() => what,
+        Kind::Deployment if !several => what,
         Kind::Call => format!("{what} {}", key.component),
         _ => format!("{what} of {}", key.component),
     }
@@ -46,9 +50,11 @@ fn words(key: MetricKey<'_>) -> Option<String> {
         (_, Figure::AvailabilityOverPeriod) => "availability over the period",
         (_, Figure::DegradedOverPeriod) => "degraded responses over the period",
         (Kind::Queue, Figure::Other("depth.max")) => "peak backlog",
+        (Kind::Orders, Figure::Unacknowledged) => "orders done but reported as failed",
         (Kind::Orders, Figure::Wrong) => "wrong orders",
+        (Kind::Orders, Figure::Lost) => "incomplete orders that are reported as done",
         (Kind::Call, Figure::Amplification) => "attempts per call",
-        (Kind::Cascade, Figure::Collateral) => "collateral failures since the fault",
+        (Kind::Cascade, Figure::Collateral) => "collateral failures until recovery",
         (Kind::Cascade, Figure::Amplification) => "load amplification",
         (Kind::Cascade, Figure::Other("services")) => "blast radius",
         (Kind::Transaction, Figure::Stuck) => "stuck transactions",
@@ -59,11 +65,18 @@ fn words(key: MetricKey<'_>) -> Option<String> {
         (_, Figure::LeftInDoubt) => "transactions in doubt",
         (_, Figure::LongestHalfDone) => "max time half done",
         (_, Figure::LongestInDoubt) => "max time in doubt",
+        (_, Figure::LostWrites) => "lost writes",
+        (_, Figure::PeakArrivals) => "peak load",
+        (_, Figure::MostPods) => "most instances",
+        (_, Figure::FailedRequests) => "failed requests in the release",
+        (_, Figure::TimeToAlarm) => "time to the alarm",
+        (_, Figure::TimeToRollback) => "time to the end of the rollback",
+        (_, Figure::WrongWritesLeft) => "wrong records",
         (_, Figure::LostWork) => "lost work",
         (_, Figure::TimeToRecover) => "time to recover",
         (_, Figure::Recovered) => "recovered runs",
         (_, Figure::Hanging) => "hanging users",
-        (_, Figure::Growth) => "the growth of the backlog",
+        (_, Figure::Growth) => "backlog growth",
         (Kind::Queue | Kind::Transaction, Figure::Other(name)) => &name.replace(['.', '_'], " "),
         _ => return None,
     };

@@ -244,25 +244,24 @@ impl WorkloadWindow {
 /// The number of parts from which the busiest one is taken, like the hours of a day.
 const PARTS: usize = 24;
 
-/// The share of its `capacity` that a service used in the busiest part of the time after the warm-up, which
-/// begins in the window `first`.
+/// The highest ratio of the two sums that `terms` gives, in any part of the time after the warm-up. That begins in the window `first`.
 pub(crate) fn busiest(
     rows: &[ServiceTotals],
     first: usize,
-    capacity: impl Fn(&ServiceTotals) -> u128,
+    terms: impl Fn(&ServiceTotals) -> (u128, u128),
 ) -> Option<f64> {
     let rows = rows.get(first..)?;
     let length = (rows.len() / PARTS).max(1);
-    let (mut busy, mut up, mut most) = (0, 0, None);
-    for (at, row) in rows.iter().enumerate() {
-        (busy, up) = (busy + row.serving, up + capacity(row));
+    let (mut used, mut room, mut most) = (0, 0, None);
+    for (at, newest) in rows.iter().map(&terms).enumerate() {
+        (used, room) = (used + newest.0, room + newest.1);
         if at + 1 >= length {
-            let mean = busy as f64 / up as f64;
-            if up > 0 && most < Some(mean) {
+            let mean = used as f64 / room as f64;
+            if room > 0 && most < Some(mean) {
                 most = Some(mean);
             }
-            let oldest = &rows[at + 1 - length];
-            (busy, up) = (busy - oldest.serving, up - capacity(oldest));
+            let oldest = terms(&rows[at + 1 - length]);
+            (used, room) = (used - oldest.0, room - oldest.1);
         }
     }
     most
@@ -298,17 +297,17 @@ mod tests {
             ..ServiceTotals::default()
         };
         let mut rows: Vec<ServiceTotals> = (0..48).map(row).collect();
-        assert_eq!(busiest(&rows, 0, |row| row.up), Some(2.0));
+        assert_eq!(busiest(&rows, 0, |row| (row.serving, row.up)), Some(2.0));
         assert_eq!(
-            busiest(&rows, 24, |row| row.up),
+            busiest(&rows, 24, |row| (row.serving, row.up)),
             Some(1.0),
             "all of that was warm-up"
         );
-        assert_eq!(busiest(&rows, 48, |row| row.up), None);
+        assert_eq!(busiest(&rows, 48, |row| (row.serving, row.up)), None);
         // Where their number changes, it is the share of each: two of four are as busy as one of two.
         for (window, row) in (0..).zip(&mut rows) {
             row.up = 3600 * busy(window);
         }
-        assert_eq!(busiest(&rows, 0, |row| row.up), Some(0.5));
+        assert_eq!(busiest(&rows, 0, |row| (row.serving, row.up)), Some(0.5));
     }
 }

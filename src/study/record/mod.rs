@@ -10,6 +10,7 @@ pub(crate) mod bottleneck;
 mod causes;
 mod clues;
 pub(crate) mod columns;
+pub mod consequences;
 mod doubt;
 pub(crate) mod edge;
 mod entry;

@@ -23,6 +23,8 @@ pub enum Criterion {
     Served,
     /// Instances, workers, cores and nodes, or their prices, if both settings always meet the SLOs.
     Cost,
+    /// The share of the error budgets that the scenarios with a `frequency` use.
+    Budget,
     /// The share of requests and messages that are not served in time.
     LostWork,
     /// The share of degraded responses.

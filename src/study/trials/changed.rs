@@ -4,7 +4,18 @@ use itertools::Itertools;
 use model::{Document, Loaded, Set};
 use serde_json::Value as Json;
 
-/// The innermost paths with different values, in models that were read with these `sets`. Their names are not a change.
+/// Each innermost value that differs as `PATH: OLD → NEW`, in models that were read with these `sets`.
+pub(crate) fn changed_values<'a>(
+    models: [&Loaded; 2],
+    sets: impl Iterator<Item = &'a Set>,
+) -> Vec<String> {
+    Vec::from_iter(changed_paths(models, sets).into_iter().map(|path| {
+        let [old, new] = models.map(|model| model.sources.value(&path).unwrap_or("none".into()));
+        format!("{path}: {old} → {new}")
+    }))
+}
+
+/// Their paths. The name of a model is no change, and neither are its variants.
 pub fn changed_paths<'a>(models: [&Loaded; 2], sets: impl Iterator<Item = &'a Set>) -> Vec<String> {
     let written = models.into_iter().flat_map(|model| {
         let document = Document::new(model.sources.text().to_owned());
@@ -12,7 +23,10 @@ pub fn changed_paths<'a>(models: [&Loaded; 2], sets: impl Iterator<Item = &'a Se
         sections.into_iter().flatten().map(|(key, _)| key)
     });
     let set = sets.filter_map(|set| Some(set.path.split('.').next()?.to_owned()));
-    let sections = written.chain(set).unique().filter(|key| key != "name");
+    let sections = written
+        .chain(set)
+        .unique()
+        .filter(|key| !matches!(&**key, "name" | "scenarios" | "decisions"));
     sections.flat_map(|key| below(models, key)).collect()
 }
 

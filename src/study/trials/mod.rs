@@ -11,6 +11,7 @@ pub(crate) mod bench;
 pub(crate) mod cache;
 pub(crate) mod changed;
 pub(crate) mod conditions;
+pub(crate) mod consequences;
 pub(crate) mod difference;
 pub(crate) mod effort;
 pub(crate) mod evaluate;

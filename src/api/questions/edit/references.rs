@@ -98,6 +98,7 @@ impl<'a> Draft<'a> {
                 }
                 ([""] | ["services", _], _) => break,
                 (["scenarios", name, ..], _) => (2, format!("the scenario `{name}`")),
+                (["decisions", _, "options", name, ..], _) => (4, format!("the option `{name}`")),
                 (["workloads", name, ..], _) => (2, format!("the users `{name}`")),
                 (["queues", name] | ["queues", name, "consumer"], _) => {
                     (2, format!("the queue `{name}`"))

@@ -120,7 +120,7 @@ fn five_settings_are_ranked_on_one_screen() {
     assert!(
         read_to_string(dir.path().join("out/report.html"))
             .unwrap()
-            .contains("ranking-table")
+            .contains("consequences-0")
     );
     assert_eq!(
         json(dir.path(), "compare m.yaml --with run.load=0.5x")["ranking"]["is_fair"],

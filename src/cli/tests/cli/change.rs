@@ -109,10 +109,10 @@ fn markdown_fits_a_pull_request_and_the_folder_has_a_report() {
     );
     assert!(
         // Requests fail for 20 of 30 s, and the one at the last instant counts, too.
-        text.contains("| mail refusing | worse | availability of users | 100 % | 33.4 % |"),
+        text.contains("| mail refusing | availability of users | ! 33.4 % | 100 % |"),
         "{text}"
     );
-    assert!(text.lines().count() < 18, "{text}");
+    assert!(text.lines().count() < 20, "{text}");
     let out = dir.path().join("o");
     assert_eq!(
         names(&out),
@@ -132,10 +132,7 @@ fn markdown_fits_a_pull_request_and_the_folder_has_a_report() {
         "compare old.yaml --with services.mail.workers=9 --format markdown",
         0,
     );
-    assert!(
-        text.contains("\n| old | 1 |") && text.contains("\n| B | 1 |"),
-        "{text}"
-    );
+    assert!(text.contains("\n| cores of mail | 8 | 9 |"), "{text}");
     let (_, error) = stormglass(
         dir.path(),
         "compare old.yaml --under-faults --with name=a --with name=b",

@@ -45,7 +45,7 @@ fn retries_that_collapse_are_a_trade_off_and_are_named() {
         "compare m.yaml --scenario all --replications 2",
     );
     assert!(!page.contains("Take"), "{page}");
-    assert!(page.contains("`many` and `both` do not"), "{page}");
+    assert_eq!(page.matches("not in the run").count(), 2, "{page}");
 }
 
 #[test]

@@ -79,7 +79,7 @@ fn several_settings_are_corrected_together() {
     ];
     let (page, _) = compare(dir.path(), &args, 0);
     assert!(
-        page.contains("two against a\n") && page.contains("C against a\n"),
+        page.contains("two against no change\n") && page.contains("C against no change\n"),
         "{page}"
     );
     assert!(
@@ -111,7 +111,7 @@ fn a_precision_is_reached_or_the_exit_code_says_so() {
     with("1ms", "100", 0);
     let page = with("1us", "12", 4);
     assert!(page.contains("wider than requested"), "{page}");
-    assert!(page.contains("12 replications of each"), "{page}");
+    assert!(page.contains("12 runs of each"), "{page}");
 }
 
 #[test]

@@ -24,7 +24,7 @@ fn names_stay_as_the_user_wrote_them_and_unclear_is_not_missed() {
     );
     let header = page
         .lines()
-        .find(|line| line.starts_with("| availability"))
+        .find(|line| line.starts_with("| scenario | metric"))
         .unwrap();
     assert!(
         header.contains("| today |") && header.contains("| use `List<img>` 重试 |"),
@@ -32,7 +32,7 @@ fn names_stay_as_the_user_wrote_them_and_unclear_is_not_missed() {
     );
     assert_eq!(table(&dir, "o/replications.csv")[0]["setting"], "m");
     assert!(
-        page.contains("unclear in 1 and missed in 1") && page.contains("--seed 5"),
+        page.contains("| ? 100 % |") && page.contains("| **✗ ") && page.contains("--seed 5"),
         "{page}"
     );
     assert!(read(&dir, "o/scenarios.svg").contains('重') && errors.contains('重'));
@@ -40,7 +40,7 @@ fn names_stay_as_the_user_wrote_them_and_unclear_is_not_missed() {
 
 /// A crash of the coordinator leaves a transaction in doubt only if it strikes during one.
 #[test]
-fn a_maximum_is_the_worst_runs_and_a_rare_count_has_its_runs() {
+fn a_maximum_is_that_of_the_worst_run_and_says_how_rare_that_is() {
     let model = "
 run: {duration: 60s, warmup: 1s}
 services:
@@ -68,7 +68,7 @@ faults: [{at: 10s, for: 30s, crash: {instance: o-1}}]
     assert!((1..10).contains(&hit));
     let row = page
         .lines()
-        .rfind(|line| line.starts_with("| m |"))
+        .find(|line| line.starts_with("| max time in doubt |"))
         .unwrap();
     assert!(
         row.contains(&format!("{worst:.1} s in {hit} of 10 runs")),

@@ -2,7 +2,6 @@
 
 use crate::support::{folder, stormglass};
 use serde_json::{Value, json};
-use std::collections::BTreeSet;
 use std::fs;
 use std::process::Command;
 
@@ -124,7 +123,7 @@ fn the_command_of_a_record_repeats_it() {
 }
 
 #[test]
-fn a_scenario_that_separates_the_settings_has_a_chart_and_a_shade() {
+fn a_scenario_that_separates_the_settings_has_a_chart() {
     let dir = folder(&[("m.yaml", PAY)]);
     let flags = "compare|m.yaml|--setting|failover|--setting|larger|--scenario|vendor down|--scenario|pay down|--out|o|--format|markdown";
     let (markdown, _) = stormglass(dir.path(), &Vec::from_iter(flags.split('|')), 0);
@@ -136,38 +135,11 @@ fn a_scenario_that_separates_the_settings_has_a_chart_and_a_shade() {
     );
     stormglass(dir.path(), "report o", 0);
     let report = fs::read_to_string(dir.path().join("o/report.html")).unwrap();
-    let sections = report
-        .split("<section id=\"")
-        .skip(1)
-        .map(|rest| rest.split('"').next().unwrap());
-    assert_eq!(
-        Vec::from_iter(sections.take(6)),
-        [
-            "system",
-            "settings",
-            "scenarios",
-            "time",
-            "details",
-            "method"
-        ]
-    );
-    // The root of the shortfalls of 5 and 20 points.
-    let shades = report
-        .split("style=\"--shade:")
-        .skip(1)
-        .map(|rest| &rest[..4]);
-    let shades = BTreeSet::from_iter(shades);
-    assert_eq!(shades.len(), 2);
-    for (shade, shortfall) in shades.iter().zip([0.05_f64, 0.2]) {
-        assert!(
-            (shade.parse::<f64>().unwrap() - shortfall.sqrt()).abs() < 0.01,
-            "{shade}"
-        );
-    }
+    assert!(report.find("vendor down") < report.find("<section id=\"appendix\""));
     for key in [
-        "policies.p.fallback=",
-        "services.vendor.instances=2",
-        "crash: {service: pay}",
+        "policies.p.fallback: {call: second.check",
+        "services.vendor.instances: 2",
+        "`pay` is down",
     ] {
         assert!(markdown.contains(key), "{markdown}");
     }

@@ -92,9 +92,15 @@ fn folders_without_a_list_of_files_still_work() {
         assert!(old.get("folder").is_none());
         // No version that wrote format 1 drew figures for papers, ranked settings, or wrote the differences of a sweep.
         for name in names.iter().filter(|name| {
-            ["figure-", "ranking.", "settings.", "criteria."]
-                .iter()
-                .any(|new| name.starts_with(new))
+            [
+                "figure-",
+                "ranking.",
+                "settings.",
+                "criteria.",
+                "consequences.",
+            ]
+            .iter()
+            .any(|new| name.starts_with(new))
                 || args.starts_with("sweep") && name.starts_with("differences.")
         }) {
             fs::remove_file(out.join(name)).unwrap();

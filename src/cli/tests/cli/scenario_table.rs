@@ -119,17 +119,19 @@ fn markdown_has_the_cells_and_only_the_details_that_differ() {
         "compare",
         &["--scenario", "all", "--format", "markdown"],
     );
-    let (_, results) = page.split_once("**Results**").unwrap();
+    let (results, _) = page.split_once("## Appendix").unwrap();
     let rows = |start: &str| Vec::from_iter(results.lines().filter(|line| line.starts_with(start)));
     assert_eq!(
-        rows("| vendor down")[0],
-        "| vendor down | 100 % | 100 % (25 % degraded) | **✗ 74.9 %** |"
+        rows("| vendor down"),
+        [
+            "| vendor down | availability | 100 % | 100 % | **✗ 74.9 %** |",
+            "| vendor down | peak load of second | ! 50/s | 50/s | 0/s |",
+            "| vendor down | degraded responses | 0 % | 25.1 % | 0 % |"
+        ]
     );
-    // Only the availability differs, which the cells already show.
-    assert_eq!(rows("| vendor down").len(), 1);
     assert_eq!(
         rows("| pay"),
-        [r"| pay \| down | **✗ 89.9 %** | **✗ 89.9 %** | **✗ 89.9 %** |"]
+        [r"| pay \| down | availability | **✗ 89.9 %** | **✗ 89.9 %** | **✗ 89.9 %** |"]
     );
 }
 
@@ -150,7 +152,7 @@ fn many_settings_stay_a_table_in_80_columns() {
     ]
     .map(|name| format!("--metric=users.{name}"));
     for (scenario, metrics, row, cell) in [
-        ("all", &[][..], "  vendor down ", "✗ 74.9 %"),
+        ("all", &[][..], "  · availability ", "✗ 74.9 %"),
         ("vendor down", &metrics, "  availability ", " %"),
     ] {
         let args = Vec::from_iter(
@@ -165,7 +167,8 @@ fn many_settings_stay_a_table_in_80_columns() {
         let blocks = page
             .lines()
             .filter(|line| line.starts_with(row))
-            .map(|line| line.matches(cell).count());
+            .map(|line| line.matches(cell).count())
+            .filter(|count| *count > 0);
         assert_eq!(Vec::from_iter(blocks), [5, 5], "{page}");
     }
 }
@@ -185,7 +188,7 @@ fn the_folder_has_the_table_and_gives_its_report() {
         4 * 3
     );
     assert!(read("differences.csv").contains("\nvendor down,skip,users.time_to_recover,"));
-    assert!(read("report.html").contains("0 % (25 % degraded)"));
+    assert!(read("report.html").contains("25.1 %"));
     assert!(dir.path().join("o/scenarios.png").exists());
 }
 

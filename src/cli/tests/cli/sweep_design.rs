@@ -155,9 +155,10 @@ fn the_output_has_a_row_for_each_difference_from_a_stated_baseline() {
         "baseline: {policies.p: twice}\nfigure: {labels: {run.load: Demand, users.availability: Served}}",
     );
     let (page, _) = stormglass(dir.path(), "sweep e.yaml --out o", 0);
-    // All three tables have the labels, and the effects of a metric take two columns.
+    // All three tables after the consequences have the labels, and the effects of a metric take two columns.
+    let (_, tables) = page.split_once("in consequences.csv").unwrap();
     assert_eq!(
-        ["Demand", "Served"].map(|label| page.matches(label).count()),
+        ["Demand", "Served"].map(|label| tables.matches(label).count()),
         [3, 4],
         "{page}"
     );

@@ -508,8 +508,7 @@ workloads:
         let space = "vary: {policies.client.timeout: [100ms, 2s]}";
         let found = tune(model, space, "--maximize users.availability");
         assert_eq!(found["outcome"], outcome);
-        let warnings = found["warnings"].to_string();
-        assert!(!warnings.contains("p99"), "{warnings}");
+        assert_eq!(p99_as_price(&found), None);
         let patient = model
             .replace("timeout: 100ms", "timeout: 1m")
             .replace("50/s", "8/s")
@@ -519,10 +518,16 @@ workloads:
             "vary: {services.api.workers: [1, 100]}",
             "--minimize services.api.workers",
         );
-        assert!(
-            found["warnings"].to_string().contains("rises from 1s to"),
-            "{}",
-            found["warnings"]
-        );
+        assert_eq!(p99_as_price(&found).map(f64::round), Some(1000.0));
     }
+}
+
+/// The p99 of the runner-up or the baseline, if that is clearly lower than that of the answer.
+fn p99_as_price(tuned: &Value) -> Option<f64> {
+    let mut rows = tuned["consequences"]["rows"].as_array().unwrap().iter();
+    let rival = &rows.find(|row| row["metric"] == "users.latency.p99")?["cells"][1];
+    let [mean, half_width] = ["mean", "half_width"].map(|key| rival["advantage"][key].as_f64());
+    rival["value"]
+        .as_f64()
+        .filter(|_| half_width.is_some() && mean > half_width)
 }

@@ -305,7 +305,7 @@ fn the_gallery_has_every_shipped_model_with_a_story_and_variants_that_fit() {
         let example = gallery.iter().find(|it| it["name"] == name).expect(&name);
         assert_eq!(example["story"].as_array().unwrap().len(), 3, "{name}");
         let variants = example["variants"].as_array().unwrap();
-        assert!(!variants.is_empty() || example["text"].as_str().unwrap().contains("\nscenarios:"));
+        assert!(!variants.is_empty() || example["text"].as_str().unwrap().contains("\ndecisions:"));
         let mut files = example["files"].clone();
         files["model.yaml"] = example["text"].clone();
         for variant in variants {

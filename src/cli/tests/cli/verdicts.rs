@@ -227,6 +227,7 @@ fn a_comparison_keeps_missed_and_unclear_apart() {
     let top = "run: {duration: 62s, warmup: 2s}\nslo: {latency: {p50: 10ms, p99: 92.1ms}}";
     let command = "compare m.yaml --with services.s.workers=2 --replications 5 --verbose";
     let page = said(&mm1(top, 50), command, 0);
+    let (_, page) = page.split_once("Pairs").unwrap();
     let (missed, unclear) = page.split_once("unclear: p99 of u").unwrap();
     assert_says(missed, "missed: p50 of u");
     assert!(!missed.contains("≤ 92.1 ms") && unclear.contains("≤ 92.1 ms"));

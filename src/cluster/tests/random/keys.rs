@@ -6,11 +6,12 @@ use super::tree::parse;
 use rayon::prelude::*;
 
 /// The keys that the generator leaves out, with all that they contain.
-const LEFT_OUT: [&str; 2] = [
+const LEFT_OUT: [&str; 3] = [
     // They rank risks, and inject nothing into a run.
     "Root.failure_rates",
     // Each is another model, whose keys the generator writes directly.
     "Root.scenarios",
+    "Root.decisions",
 ];
 
 /// The rarest words need about three models for each seed.

@@ -10,6 +10,7 @@ mod redrawn;
 use crate::language::defs::{Defs, parsed};
 use crate::language::reader::{List, Reader, Spanned, Value};
 use crate::language::shape::record;
+use crate::language::variants::is_of_variants;
 use crate::syntax::assumption::{Alternatives, Assumption, is_assumption};
 use crate::syntax::problem::Span;
 use crate::syntax::quantity::parse_quantity;
@@ -111,7 +112,7 @@ impl Found {
         let Some((value, placed)) = read(node, path, cx) else {
             return Node::new(NodeKind::Refused, node.span);
         };
-        if path[0] != "scenarios" {
+        if !is_of_variants(&path[0]) {
             let at = *self.by_place.entry(node.extent).or_insert(self.all.len());
             match self.all.get_mut(at) {
                 Some(known) => known.assumption.paths.push(path.join(".")),

@@ -163,13 +163,12 @@ pub(super) fn table(grid: &Grid) -> Markup {
                 tbody { @for row in 0..grid.rows.len() { tr {
                     @for (at, &(column, has_figures)) in columns.iter().enumerate() {
                         @let cell = &column.cells[row];
-                        @let shade = (cell.shade > 0.0).then(|| format!("--shade:{:.2}", cell.shade));
                         @if has_figures {
-                            td.n.shaded[shade.is_some()].(cell.tone.class()) style=[shade] data-v=[cell.value.filter(|it| it.is_finite())] { (content(cell)) }
+                            td.n.(cell.tone.class()) data-v=[cell.value.filter(|it| it.is_finite())] { (content(cell)) }
                         } @else if at == 0 {
                             th scope="row" { (content(cell)) }
                         } @else {
-                            td.shaded[shade.is_some()].(cell.tone.class()) style=[shade] { (content(cell)) }
+                            td.(cell.tone.class()) { (content(cell)) }
                         }
                     }
                 } } }

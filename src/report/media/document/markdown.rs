@@ -41,6 +41,7 @@ impl Document {
 struct Writer {
     text: String,
     is_comment: bool,
+    is_in_appendix: bool,
     /// The indents of the last item and of those that it belongs to; empty outside of a list.
     open: Vec<usize>,
 }
@@ -54,7 +55,11 @@ impl Writer {
                 self.block(&format!("**{}**", inline(&text.words)));
             }
             Role::Title => self.block(&format!("# {}", inline(&text.words))),
-            Role::Section(_) | Role::Heading => self.block(&format!("## {}", inline(&text.words))),
+            Role::Section(_) | Role::Heading => {
+                let level = if self.is_in_appendix { "###" } else { "##" };
+                self.is_in_appendix |= matches!(text.role, Role::Section("appendix"));
+                self.block(&format!("{level} {}", inline(&text.words)));
+            }
             Role::Verdict("·") => self.block(&format!("**{}**", inline(&text.words))),
             Role::Verdict(sign) => self.block(&format!("**{sign} {}**", inline(&text.words))),
             Role::Paragraph if is_below_item => self.item(indent, "-", &words),
@@ -121,7 +126,7 @@ impl Writer {
 fn is_figure(cell: &Cell) -> bool {
     let unsigned = cell
         .text
-        .trim_start_matches(['+', '-', '<', '?', '✗', '↑', '↓', ' ']);
+        .trim_start_matches(['+', '-', '<', '?', '✗', '!', ' ']);
     cell.text == NOTHING || unsigned.starts_with(|letter: char| letter.is_ascii_digit())
 }
 

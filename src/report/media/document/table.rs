@@ -62,8 +62,6 @@ pub(crate) struct Cell {
     pub(super) interval: Option<String>,
     /// Whether HTML shows only a button that copies the text.
     pub(super) is_command: bool,
-    /// How strongly HTML shades it, from 0 to 1.
-    pub(super) shade: f64,
 }
 
 impl Cell {
@@ -115,10 +113,6 @@ impl Cell {
         Self { tone, ..self }
     }
 
-    pub(crate) fn shaded(self, shade: f64) -> Self {
-        Self { shade, ..self }
-    }
-
     pub(crate) fn bad_if(self, is_bad: bool) -> Self {
         if is_bad { self.toned(Tone::Bad) } else { self }
     }
@@ -138,7 +132,6 @@ impl From<String> for Cell {
             value: None,
             interval: None,
             is_command: false,
-            shade: 0.0,
         }
     }
 }

@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 /// Sections that describe the experiment and its surroundings, and not the settings of the system.
-const OTHER_SECTIONS: [&str; 9] = [
+const OTHER_SECTIONS: [&str; 10] = [
     "run",
     "slo",
     "workloads",
@@ -19,6 +19,7 @@ const OTHER_SECTIONS: [&str; 9] = [
     "failure_rates",
     "network",
     "scenarios",
+    "decisions",
     "variables",
     "orders",
 ];

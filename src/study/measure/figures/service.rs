@@ -5,7 +5,7 @@ use super::{ComponentKind, ModelParts, Table, busiest, limit, named};
 use crate::measure::counters::counters;
 use crate::measure::exhausted::Owner;
 use crate::measure::metrics::Better::{Less, Neither};
-use crate::measure::metrics::Unit::{Count, Ratio};
+use crate::measure::metrics::Unit::{Count, PerSecond, Ratio};
 use crate::measure::observed::per;
 use crate::record::Resource;
 use clock::Instant;
@@ -163,6 +163,8 @@ pub(crate) struct Extremes {
     pub(crate) wait: Option<Times>,
     /// The utilization of the instances that are up, in the busiest part of the time.
     pub(crate) busiest: Option<f64>,
+    /// The highest rate of arrivals in such a part.
+    pub(crate) peak_arrivals: Option<f64>,
 }
 
 /// The capacity of a service.
@@ -275,6 +277,10 @@ pub(super) fn kind() -> ComponentKind {
     })
     .help("Utilization of the instances that were up, in the busiest twenty-fourth of the run, such as the \
          peak hour of a day");
+    t.mean("arrivals_peak", PerSecond, Neither, |s| {
+        s.extremes?.peak_arrivals
+    })
+    .help("Requests that arrived per second, in the twenty-fourth of the run with the most");
     t.mean("workers_held", Ratio, Neither, |s| {
         s.capacity
             .workers

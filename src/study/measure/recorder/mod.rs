@@ -448,8 +448,14 @@ impl<'a> Recorder<'a> {
                 most_memory: service.most_memory,
                 busiest: self.sizes.get(s).and_then(|size| {
                     busiest(&self.windows.services[s], first, |row| {
-                        size.capacity_of_up(row)
+                        (row.serving, size.capacity_of_up(row))
                     })
+                }),
+                peak_arrivals: busiest(&self.windows.services[s], first, |row| {
+                    (
+                        u128::from(row.arrived) * 1_000_000_000,
+                        window.as_nanos().into(),
+                    )
                 }),
             };
             services.push((totals, extremes));

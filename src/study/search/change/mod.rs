@@ -14,7 +14,7 @@ use crate::measure::wanted::Wanted;
 use crate::search::assumptions::try_ends;
 use crate::search::shell::run_command;
 use crate::trials::bench::Bench;
-use crate::trials::changed::changed_paths;
+use crate::trials::changed::changed_values;
 use crate::trials::conditions::Conditions;
 use crate::trials::effort::Effort;
 use crate::trials::outcome::Outcome;
@@ -129,7 +129,10 @@ pub fn change(
         outcome,
         old: versions[0].name.to_owned(),
         new: versions[1].name.to_owned(),
-        changes: changes(&study.versions),
+        changes: changed_values(
+            versions.map(|it| it.loaded),
+            versions.iter().flat_map(|it| it.sets),
+        ),
         cases: found,
         not_run: waiting.iter().map(|case| case.name.clone()).collect(),
         not_judged: study.left_out(),
@@ -139,16 +142,6 @@ pub fn change(
         warnings: study.warnings,
         violations: bench.violations(),
     })
-}
-
-/// The values in which two models differ.
-fn changes(versions: &[Version<'_>; 2]) -> Vec<String> {
-    let models = versions.each_ref().map(|version| version.loaded);
-    let sets = versions.iter().flat_map(|version| version.sets.iter());
-    Vec::from_iter(changed_paths(models, sets).into_iter().map(|path| {
-        let [old, new] = models.map(|model| model.sources.value(&path).unwrap_or("none".into()));
-        format!("{path}: {old} → {new}")
-    }))
 }
 
 struct Study<'a> {

@@ -4,6 +4,9 @@
 
 use crate::measure::metrics::Unit;
 use crate::record::Harm;
+use crate::record::consequences::{
+    Advantage, Choice, Consequence, Consequences, Effect, Subject, TableColumn,
+};
 use crate::record::keywords::keywords;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -101,7 +104,62 @@ pub struct Dependence {
     pub outcome: ChangeOutcome,
 }
 
+impl Change {
+    /// The new model beside the old one. Its rows are the metrics that are not the same, those that decide a case first.
+    pub fn consequences(&self) -> Consequences {
+        let all = self.cases.iter().enumerate().flat_map(|(at, case)| {
+            let differing = case
+                .figures
+                .iter()
+                .filter(|it| it.outcome != ChangeOutcome::Same);
+            differing.map(move |figure| figure.row(at))
+        });
+        Consequences {
+            choice: Choice::None,
+            settings: [&self.new, &self.old]
+                .map(|name| TableColumn {
+                    name: name.clone(),
+                    rank: 1,
+                })
+                .into(),
+            baseline: Some(1),
+            scenarios: self.cases.iter().map(|case| case.name.clone()).collect(),
+            has_slos: false,
+            has_several_workloads: true,
+            rows: all.collect(),
+        }
+    }
+}
+
 impl ChangedFigure {
+    fn row(&self, case: usize) -> Consequence {
+        let is_unclear = self.outcome == ChangeOutcome::Unclear;
+        let advantage = Advantage {
+            mean: self.loss() * self.tolerance,
+            half_width: Some(self.half_width).filter(|_| !is_unclear),
+            tolerance: self.tolerance,
+        };
+        let [new, old] = [self.new, self.old].map(|value| Effect {
+            value: Some(value),
+            ..Effect::default()
+        });
+        Consequence {
+            scenario: Some(case),
+            subject: Subject::Other,
+            metric: self.metric.clone(),
+            unit: self.unit,
+            target: None,
+            period_s: None,
+            cells: vec![
+                new,
+                Effect {
+                    advantage: Some(advantage),
+                    ..old
+                },
+            ],
+        }
+    }
+
     /// The difference in tolerances; above 0 if the figure got worse.
     pub(crate) fn loss(&self) -> f64 {
         let rise = (self.new - self.old) / self.tolerance;

@@ -35,7 +35,7 @@ use crate::trials::stopping::{HalfWidth, until_precise};
 use crate::trials::variant::Variant;
 use judge::{judge, low_percentiles};
 use model::{Model, Warmup};
-use pairing::{Pairing, keep_repeated, pairings, to_refine, values};
+use pairing::{keep_repeated, pairings, to_refine, values};
 
 /// One of the compared settings.
 #[derive(Clone, Debug)]
@@ -98,7 +98,6 @@ fn reserve(settings: &[Setting], plan: &ComparePlan, progress: &Progress) {
 struct Measured<'a> {
     comparison: Comparison,
     variants: Vec<Variant<'a>>,
-    pairings: Vec<Pairing>,
     /// Those of its warnings that concern only its differences.
     warnings_on_pairs: Vec<String>,
 }
@@ -213,7 +212,6 @@ fn measure<'a>(
     Ok(Measured {
         comparison,
         variants,
-        pairings,
         warnings_on_pairs: on_pairs,
     })
 }

@@ -1,15 +1,11 @@
-//! The settings of a comparison in the order of the one ranking, each with its own metrics.
+//! A table with a single scenario, in the form that its JSON has.
 
+use super::Comparison;
+use super::scenarios::{ScenarioTable, TableRow};
 use super::timeline::SettingTimeline;
-use super::{ComparePlan, Comparison, Measured, Setting, measure, reserve};
-use crate::measure::metrics::Metric;
 use crate::record::Estimate;
-use crate::record::error::StudyError;
-use crate::trials::fairness::conditions;
-use crate::trials::progress::Progress;
-use crate::trials::ranking::{Ranks, Rationale, contenders};
-use crate::trials::variant::Variant;
-use itertools::Itertools;
+use crate::record::consequences::TableColumn;
+use crate::trials::ranking::Rationale;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -48,98 +44,60 @@ pub struct RankedSetting {
 }
 
 impl Ranking {
-    /// Compares settings, and ranks them. It `may_add` replications for an unclear verdict, if the user has named no number.
-    ///
-    /// Each setting is compared with the first. The record is the same, byte for byte, for any number of threads. If `progress`
-    /// requests a stop, it has the replications that were finished in all settings.
-    ///
-    /// # Errors
-    /// [`StudyError::Stopped`] if there is none; [`StudyError::NoMetric`] for a metric that the first model, or all
-    /// others, lack; [`StudyError::Width`] for a precision in a unit other than its metric's.
-    pub fn with_comparison(
-        settings: &[Setting],
-        plan: &ComparePlan,
-        may_add: bool,
-        progress: &Progress,
-    ) -> Result<(Comparison, Self), StudyError> {
-        reserve(settings, plan, progress);
-        let Measured {
-            comparison,
-            variants,
-            pairings,
-            ..
-        } = measure(settings, plan, may_add, progress)?;
-        let metrics = Vec::from_iter(
-            pairings
-                .iter()
-                .unique_by(|pairing| pairing.here)
-                .map(|pairing| &pairing.metric),
-        );
-        let named = metrics.iter().filter(|_| !plan.metrics.is_empty());
-        let named_metrics = Vec::from_iter(named.map(|metric| metric.name.clone()));
-        let ranks = ranks(&[&variants], &named_metrics);
-        let ranked = |(rank, at): (u32, usize)| {
-            RankedSetting::of(rank, &settings[at], &variants[at], &metrics)
-        };
-        let ranking = Self {
-            is_fair: is_fair(&variants),
-            settings: ranks.numbered().map(ranked).collect(),
-            decision: ranks.decision.map(|at| settings[*at].name.clone()),
-            named_metrics,
-            scenario: None,
-        };
-        Ok((comparison, ranking))
-    }
-}
-
-/// Ranks settings by their runs in each scenario; the first is the baseline.
-pub(super) fn ranks(scenarios: &[&[Variant<'_>]], named: &[String]) -> Ranks {
-    let settings =
-        (0..scenarios[0].len()).map(|setting| scenarios.iter().map(|row| &row[setting]).collect());
-    Ranks::of(&contenders(&Vec::from_iter(settings), named))
-}
-
-/// Whether all settings ran to their end, under the same conditions.
-pub(super) fn is_fair(variants: &[Variant<'_>]) -> bool {
-    variants.iter().all(Variant::is_finished)
-        && variants
-            .iter()
-            .map(|variant| conditions(&variant.model))
-            .all_equal()
-}
-
-impl RankedSetting {
-    fn of(rank: u32, setting: &Setting, variant: &Variant<'_>, metrics: &[&Metric]) -> Self {
-        let sample = variant.sample();
-        // A time to recover means little without the share that recovers.
-        let shares = variant
-            .metrics()
-            .iter()
-            .filter(|metric| metric.is_recovered());
-        let estimate = |metric: &Metric| {
-            Some((
-                metric.name.clone(),
-                sample
-                    .record(variant.keyed().position(metric.key())?)
-                    .estimate(),
-            ))
-        };
+    /// Of a table with one row, whose settings have so many `instances` in the order of its comparison.
+    pub fn of(mut table: ScenarioTable, instances: &[u64], scenario: Option<String>) -> Self {
+        let mut row = table.scenarios.remove(0);
+        let settings = table
+            .settings
+            .into_iter()
+            .filter_map(|TableColumn { name, rank }| {
+                let at = row
+                    .comparison
+                    .settings
+                    .iter()
+                    .position(|it| it.name == name)?;
+                Some(RankedSetting {
+                    metrics: row.metrics.remove(&name)?,
+                    timeline: row.timelines.remove(&name)?,
+                    instances: instances[at],
+                    name,
+                    rank,
+                })
+            });
         Self {
-            name: setting.name.clone(),
-            rank,
-            instances: setting
-                .model
-                .services
-                .iter()
-                .map(|service| u64::from(service.instances))
-                .sum(),
-            metrics: metrics
-                .iter()
-                .copied()
-                .chain(shares)
-                .filter_map(estimate)
+            is_fair: table.is_fair,
+            settings: settings.collect(),
+            decision: table.decision,
+            named_metrics: table.named_metrics,
+            scenario,
+        }
+    }
+
+    /// That table again.
+    pub fn table(&self, comparison: &Comparison) -> ScenarioTable {
+        let all = || self.settings.iter();
+        let row = TableRow {
+            name: self.scenario.clone().unwrap_or_default(),
+            explain: String::new(),
+            metrics: all()
+                .map(|it| (it.name.clone(), it.metrics.clone()))
                 .collect(),
-            timeline: SettingTimeline::of(variant),
+            warnings_on_pairs: Vec::new(),
+            timelines: all()
+                .map(|it| (it.name.clone(), it.timeline.clone()))
+                .collect(),
+            comparison: comparison.clone(),
+        };
+        ScenarioTable {
+            is_fair: self.is_fair,
+            settings: Vec::from_iter(all().map(|it| TableColumn {
+                name: it.name.clone(),
+                rank: it.rank,
+            })),
+            decision: self.decision.clone(),
+            named_metrics: self.named_metrics.clone(),
+            scenarios: vec![row],
+            not_run: Vec::new(),
         }
     }
 }

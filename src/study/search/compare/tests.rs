@@ -32,7 +32,14 @@ fn compare(
     plan: &ComparePlan,
     progress: &Progress,
 ) -> Result<Comparison, StudyError> {
-    Ok(ranking::Ranking::with_comparison(settings, plan, false, progress)?.0)
+    let row = scenarios::PlannedRow {
+        name: String::new(),
+        explain: String::new(),
+        settings: settings.to_vec(),
+        role: scenarios::RowRole::Usual,
+    };
+    let (mut table, _) = scenarios::ScenarioTable::of(&[row], plan, false, progress, &|_, _| {})?;
+    Ok(table.scenarios.remove(0).comparison)
 }
 
 fn of(settings: &[Setting], plan: &ComparePlan) -> Comparison {

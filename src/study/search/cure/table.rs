@@ -8,7 +8,7 @@ use crate::diagnosis::content::fix_table::FixTable;
 use crate::record::advice::Unsaved;
 use crate::search::advice::latest;
 use itertools::Itertools;
-use model::Set;
+use model::{Document, Set};
 use serde_json::Value;
 
 const HEADER: &str = "\
@@ -59,6 +59,9 @@ fn experiment(Trial { stress, file, .. }: &Trial<'_>, rows: &[&Fix]) -> Option<S
         Set::new("scenarios", &in_one_line),
     ];
     let text = model::edited(file.text, &[file.sets, &own].concat())?;
+    // The model's decisions, if it has any, are about the scenarios that were just replaced.
+    let without = Document::new(text.clone()).and_then(|it| it.remove("decisions"));
+    let text = without.map_or(text, Document::into_text);
     let text = text.replace(
         &format!("\nscenarios:\n  {in_one_line}"),
         &format!("\nscenarios:\n  {}", scenarios.join("\n  ")),

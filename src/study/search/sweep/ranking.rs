@@ -3,9 +3,12 @@
 //! An axis is either a choice, such as a timeout, or a condition, such as the load. A setting is a combination of
 //! choices, and is judged under all conditions.
 
-use super::{Outline, SweepRecord};
+use super::differences::baselines;
+use super::{CellResult, Outline, SweepRecord};
 use crate::measure::key::MetricKey;
-use crate::trials::ranking::{Contender, Goal, RESOURCES, Ranks, Rationale, Score};
+use crate::record::consequences::{Consequences, TableColumn};
+use crate::trials::consequences::{Column, Reading, Results};
+use crate::trials::ranking::{Contender, Goal, MAX_RIVALS, RESOURCES, Ranks, Rationale, Score};
 use itertools::Itertools;
 use std::collections::BTreeMap;
 
@@ -25,6 +28,8 @@ pub struct SweepRanking {
     /// Whether any model states an SLO.
     pub has_slos: bool,
     cells: usize,
+    /// In the order of `settings`: the cell of each under each condition.
+    by_condition: Vec<Vec<usize>>,
 }
 
 impl SweepRanking {
@@ -81,6 +86,10 @@ impl SweepRanking {
         let ranks = Ranks::of(&ranking.contenders(outline, record, &distinct));
         ranking.decision = ranks.decision.map(|setting| all[*setting][0]);
         ranking.of_conditions.clone_from(&distinct[0]);
+        ranking.by_condition = ranks
+            .numbered()
+            .map(|(_, setting)| distinct[setting].clone())
+            .collect();
         ranking.settings = ranks
             .groups
             .iter()
@@ -119,31 +128,89 @@ impl SweepRanking {
                         .enumerate(),
                 )
             });
-            let resources = self.choices.iter().filter_map(|&axis| {
-                let (path, value) = (
-                    &outline.axes[axis].path,
-                    &outline.cells[cells[0]].values[axis],
-                );
-                RESOURCES
-                    .contains(&path.rsplit('.').next()?)
-                    .then_some((path.clone(), value.parse().ok()?))
-            });
+            let resources = self.resources(outline, cells[0]);
             let mut contender = Contender::new(scores.collect(), resources.collect());
             for result in cells.iter().map(|cell| &record.results[*cell]) {
-                let keys = keys.entry(&result.figures).or_insert_with(|| {
-                    let figures = result.figures.iter().enumerate();
-                    Vec::from_iter(
-                        figures
-                            .filter_map(|(at, figure)| Some((at, MetricKey::parse(&figure.name)?))),
-                    )
-                });
-
+                let keys = keys
+                    .entry(&result.figures)
+                    .or_insert_with(|| keys_of(result));
                 contender.add(result.compliance.as_ref(), keys, &|at| {
                     result.contributions(at)
                 });
             }
             contender
         }))
+    }
+
+    /// The consequences of the first setting, the runner-up, the baseline and the best rival that objects; `None` unless the
+    /// settings are ranked. `name` gives the words for the values of some axes in a cell.
+    pub fn consequences(
+        &self,
+        outline: &Outline,
+        record: &SweepRecord,
+        name: &dyn Fn(usize, &[usize]) -> String,
+    ) -> Option<Consequences> {
+        let first = self.by_condition.first()?[0];
+        let baseline =
+            baselines(outline, record)[first].filter(|_| !record.design.baseline.is_empty());
+        let is_baseline =
+            |at: usize| baseline.is_some_and(|cell| self.settings[at].contains(&cell));
+        let rivals = (0..self.settings.len()).filter(|at| *at <= MAX_RIVALS || is_baseline(*at));
+        let columns = Vec::from_iter(rivals.map(|at| Column {
+            heading: TableColumn {
+                name: name(self.settings[at][0], &self.choices),
+                rank: self.decision.standings[at].rank,
+            },
+            is_baseline: is_baseline(at),
+            readings: self.readings(outline, record, &self.by_condition[at]),
+        }));
+        let conditions = Vec::from_iter(
+            self.of_conditions
+                .iter()
+                .map(|cell| name(*cell, &self.conditions)),
+        );
+        let deciding = self
+            .decision
+            .lead
+            .as_ref()
+            .and_then(|lead| lead.evidence.as_ref());
+        Some(Consequences::of_nearest_rivals(
+            columns, conditions, deciding,
+        ))
+    }
+
+    fn readings(&self, outline: &Outline, record: &SweepRecord, cells: &[usize]) -> Vec<Reading> {
+        let named = record
+            .figures
+            .iter()
+            .filter(|_| !outline.metrics.is_empty());
+        let named = Vec::from_iter(named.map(|figure| figure.name.clone()));
+        let mut all = Vec::from_iter(
+            self.resources(outline, cells[0])
+                .map(|(path, amount)| Reading::cost(path, amount)),
+        );
+        for (scenario, result) in cells.iter().map(|cell| &record.results[*cell]).enumerate() {
+            let results = Results {
+                scenario,
+                compliance: result.compliance.as_ref(),
+                keys: &keys_of(result),
+                estimate: &|at| result.estimate(at),
+                runs: &|at| result.contributions(at),
+                cases: &|_| None,
+            };
+            all.extend(results.readings(&named));
+        }
+        all
+    }
+
+    /// The chosen values of a cell of which less is cheaper.
+    fn resources(&self, outline: &Outline, cell: usize) -> impl Iterator<Item = (String, f64)> {
+        self.choices.iter().filter_map(move |&axis| {
+            let (path, value) = (&outline.axes[axis].path, &outline.cells[cell].values[axis]);
+            RESOURCES
+                .contains(&path.rsplit('.').next()?)
+                .then_some((path.clone(), value.parse().ok()?))
+        })
     }
 
     /// Whether the settings are in the order of their ranks.
@@ -159,4 +226,9 @@ impl SweepRanking {
             (0..self.cells).collect()
         }
     }
+}
+
+fn keys_of(result: &CellResult) -> Vec<(usize, MetricKey<'_>)> {
+    let figures = result.figures.iter().enumerate();
+    Vec::from_iter(figures.filter_map(|(at, figure)| Some((at, MetricKey::parse(&figure.name)?))))
 }

@@ -10,16 +10,16 @@ use crate::measure::objectives::{Judged, Judgement, Objective, Verdict, objectiv
 use crate::measure::wanted::Wanted;
 use crate::record::Estimate;
 use crate::search::advice::settings;
-use crate::search::cure::trade_offs;
 use crate::trials::baseline::{Baseline, TOLERANCE};
 use crate::trials::bench::Bench;
 use crate::trials::conditions::Conditions;
+use crate::trials::consequences::Reading;
 use crate::trials::effort::Effort;
 use crate::trials::outcome::Outcome;
 use crate::trials::ranking::{Contender, Ranks, Score};
 use crate::trials::times::Times;
 use clock::Duration;
-use itertools::Itertools;
+use itertools::{Itertools, izip};
 use model::Set;
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
@@ -142,9 +142,18 @@ impl<'a> Field<'a> {
         };
         // The cost is among the metrics of resources. Recovery takes time to measure, and only the finalists are ranked by it.
         let wanted = Wanted::RESOURCES.with_cascade(self.is_fresh);
+        let services = problem
+            .loaded
+            .model
+            .services
+            .iter()
+            .filter(|_| self.is_fresh);
+        let loads =
+            Vec::from_iter(services.map(|service| Figure::PeakArrivals.of(service).to_string()));
+        let goals = problem.goals.iter().map(|goal| &*goal.name);
         let bench = problem
             .bench
-            .measuring(wanted.and(problem.goals.iter().map(|goal| &*goal.name)));
+            .measuring(wanted.and(goals.chain(loads.iter().map(String::as_str))));
         let effort = if self.is_fresh {
             Effort::ONCE
         } else {
@@ -369,25 +378,38 @@ impl<'a> Field<'a> {
         self.found[own].unserved + TOLERANCE < self.found[other].unserved
     }
 
-    /// What a setting makes worse than today's, in the case that has the most of it.
-    pub(super) fn trade_offs(&self, point: &Point) -> Vec<String> {
-        let cases = zip(&self.outcomes[&self.problem.today], &self.outcomes[point]);
-        let all = cases.map(|((today, _), (own, _))| {
-            let scaling = trade_offs::Scaling::between(&today.variant, &own.variant).instances;
-            let mut all = trade_offs::measured(&today.variant, &own.variant);
-            all.extend(
-                (scaling > 0.0)
-                    .then(|| format!("autoscalers run {scaling:.1} more instances on average")),
-            );
-            all
-        });
-        all.max_by_key(Vec::len).unwrap_or_default()
-    }
-
     /// By goal: `own` minus `other`.
     pub(super) fn differences(&self, own: &Point, other: &Point) -> Vec<GoalDifference> {
         let values = zip(&self.found[own].values, &self.found[other].values);
         values.map(|(own, other)| own.minus(other)).collect()
+    }
+
+    /// What a setting does in each case, what it needs, and its goals.
+    pub(super) fn readings(&self, point: &Point) -> Vec<Reading> {
+        let (found, cases) = (
+            &self.found[point],
+            self.outcomes[point]
+                .iter()
+                .map(|(outcome, _)| &outcome.variant),
+        );
+        let goals = izip!(&self.problem.goals, &found.tested.goals, &found.values);
+        let goals = goals.filter(|_| self.problem.has_named_goals);
+        let mut all = Vec::from_iter(
+            goals.map(|(goal, value, values)| Reading::goal(goal, *value, values.each.clone())),
+        );
+        let costs = Contender::of(Vec::new(), &cases.clone().collect_vec()).costs();
+        all.extend(costs.into_iter().filter(|cost| {
+            self.problem
+                .goals
+                .iter()
+                .all(|goal| goal.name != cost.metric)
+        }));
+        all.extend(
+            cases
+                .enumerate()
+                .flat_map(|(at, variant)| variant.readings(at, variant.compliance().as_ref(), &[])),
+        );
+        all
     }
 
     /// The one ranking of some settings, with so many of the goals. Of equal ones, a fresh field prefers that nearest to

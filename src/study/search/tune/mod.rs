@@ -23,11 +23,13 @@ pub use record::{
 };
 
 use crate::StudyError;
+use crate::record::consequences::{Consequences, TableColumn};
 use crate::search::advice::{Advice, ModelFile};
 use crate::search::assumed_stateless;
 use crate::search::choose::best_first;
 use crate::trials::baseline::KnownWarnings;
 use crate::trials::conditions::Conditions;
+use crate::trials::consequences::Column;
 use crate::trials::effort::Effort;
 use crate::trials::progress::Progress;
 use crate::trials::stress::{StressTest, of_slos, slower};
@@ -96,6 +98,7 @@ fn search(problem: &Problem<'_>, experiment: &Experiment) -> Result<Tune, StudyE
         best: None,
         differences: Vec::new(),
         decision: None,
+        consequences: None,
         better_scenario: None,
         ties: Vec::new(),
         unsure: Vec::new(),
@@ -172,12 +175,6 @@ fn solve(
     record
         .warnings
         .extend(policies::repeated_writes(&confirmed));
-    if confirmed.answer != problem.today {
-        let worse = confirmed.field.trade_offs(&confirmed.answer).into_iter();
-        record
-            .warnings
-            .extend(worse.map(|worse| format!("with this setting, {worse}")));
-    }
     if confirmed.outcome == TuneOutcome::Found {
         record
             .warnings
@@ -263,6 +260,7 @@ fn describe(confirmed: &Confirmed<'_>, record: &mut Tune) {
     record.best = Some(tested(best));
     record.differences = field.differences(best, &problem.today);
     record.decision = Some(confirmed.decision.map(|point| tested(point).labels));
+    record.consequences = Some(consequences(confirmed));
     let equal = confirmed
         .decision
         .equal
@@ -273,6 +271,54 @@ fn describe(confirmed: &Confirmed<'_>, record: &mut Tune) {
     if problem.goals.len() > 1 {
         record.front = confirmed.front.iter().map(tested).collect();
     }
+}
+
+fn consequences(
+    Confirmed {
+        field,
+        decision,
+        ranked,
+        answer,
+        ..
+    }: &Confirmed<'_>,
+) -> Consequences {
+    let today = &field.problem.today;
+    let runner_up = ranked.iter().find(|point| ![answer, today].contains(point));
+    let places = Vec::from_iter(decision.standings.iter().map(|it| (&it.setting, it.rank)));
+    let rank = |point: &Point| {
+        places
+            .iter()
+            .find(|it| it.0 == point)
+            .map_or(places.len() as u32 + 1, |it| it.1)
+    };
+    let points = chain([answer, today], runner_up)
+        .unique()
+        .sorted_by_key(|point| (*point != answer, rank(point)));
+    let columns = Vec::from_iter(points.map(|point| {
+        let name = match point {
+            _ if point == today => "no change",
+            _ if point == answer => "tuned",
+            _ => "runner-up",
+        };
+        Column {
+            heading: TableColumn {
+                name: name.to_owned(),
+                rank: rank(point),
+            },
+            is_baseline: point == today,
+            readings: field.readings(point),
+        }
+    }));
+    let cases = field.problem.cases.iter().map(|it| it.name.clone());
+    Consequences::of(
+        &columns,
+        cases.collect(),
+        decision
+            .lead
+            .as_ref()
+            .and_then(|lead| lead.evidence.as_ref()),
+        true,
+    )
 }
 
 fn paths(problem: &Problem<'_>, best: &Point) -> Vec<TunedPath> {

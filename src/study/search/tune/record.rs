@@ -2,6 +2,7 @@
 
 use crate::measure::objectives::{Objective, ObjectiveVerdict, Verdict};
 use crate::record::Estimate;
+use crate::record::consequences::Consequences;
 use crate::record::keywords::keywords;
 use crate::search::advice::{Advice, OtherAnswer, Settings};
 use crate::trials::ranking::{Goal, Rationale};
@@ -71,6 +72,9 @@ pub struct Tune {
     /// Why the answer is first, with the labels of the other settings; absent if the search was stopped.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub decision: Option<Rationale<Vec<Option<String>>>>,
+    /// What the answer does, beside the baseline and the runner-up; absent if the search was stopped.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub consequences: Option<Consequences>,
     /// The scenario of the model that only changes settings, and ranks ahead of the answer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub better_scenario: Option<String>,

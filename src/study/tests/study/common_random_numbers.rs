@@ -3,7 +3,7 @@
 
 use std::path::Path;
 use stormglass_study::compare::{ComparePlan, Correction, Setting};
-use stormglass_study::{Progress, Ranking};
+use stormglass_study::{PlannedRow, Progress, RowRole, ScenarioTable};
 
 fn setting(name: &str, sets: &[&str]) -> Setting {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
@@ -34,7 +34,14 @@ fn pairs_cut_the_variance_of_the_difference_at_least_five_times() {
         metrics: names.map(|name| format!("shoppers.{name}")).to_vec(),
         correction: Correction::Holm,
     };
-    let (record, _) = Ranking::with_comparison(&settings, &plan, false, &Progress::new()).unwrap();
+    let row = PlannedRow {
+        name: String::new(),
+        explain: String::new(),
+        settings: settings.into(),
+        role: RowRole::Usual,
+    };
+    let (table, _) = ScenarioTable::of(&[row], &plan, false, &Progress::new(), &|_, _| {}).unwrap();
+    let record = &table.scenarios[0].comparison;
     let ratios = record.differences.iter().filter_map(|d| d.variance_ratio);
     let ratios: Vec<f64> = ratios.collect();
     // A figure that is the same in every pair, as the median can be, has no variance to compare.

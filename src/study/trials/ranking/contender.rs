@@ -1,13 +1,14 @@
 //! A setting as the ranking sees it. This is plain data, so that it can come from runs or from the stored cells of a sweep.
 
 use super::cost::Cost;
-use super::score::mean;
+use super::score::{Term, mean};
 use super::terms::Cell;
 use super::{CRITERION_SIGNIFICANCE, Criterion, Evidence, Goal, Lead, RankInput, Score};
 use crate::measure::key::{Figure, MetricKey};
 use crate::measure::metrics::Metric;
 use crate::measure::objectives::{Compliance, Verdict};
 use crate::record::replication::contributions;
+use crate::trials::consequences::Reading;
 use crate::trials::difference::Difference;
 use crate::trials::variant::Variant;
 use itertools::{Itertools, chain};
@@ -94,6 +95,35 @@ impl Contender {
         self.has_slos |= slos.iter().any(|slo| slo.objective.has_budget());
         self.is_always_met &= verdict == Verdict::Met;
         self.verdicts.push(verdict);
+    }
+
+    /// Adds the period as a last condition, with the error budgets that all others use together.
+    pub(crate) fn add_period(&mut self, budgets: &[Reading]) {
+        let (condition, verdicts) = (
+            self.verdicts.len(),
+            budgets.iter().filter_map(|it| it.verdict),
+        );
+        let Some(verdict) = Verdict::weakest(verdicts) else {
+            return;
+        };
+        // It would weigh a rare scenario like a frequent one.
+        let served = self.position(&Criterion::Served);
+        self.scores[served] = Score::new(Criterion::Served);
+        for budget in budgets {
+            let term = Term::of_budget(budget, condition);
+            if budget.verdict == Some(Verdict::Missed) {
+                self.miss.get_or_insert(term.input.evidence());
+            }
+            let at = self.position(&Criterion::Budget);
+            self.scores[at].add(term);
+        }
+        self.is_always_met &= verdict == Verdict::Met;
+        self.verdicts.push(verdict);
+    }
+
+    /// What it needs of each resource that is paid for.
+    pub(crate) fn costs(&self) -> Vec<Reading> {
+        self.cost.readings()
     }
 
     fn position(&self, criterion: &Criterion) -> usize {

@@ -1,5 +1,7 @@
 //! The resources that a setting needs, and when it is cheaper than another.
 
+use super::UNNOTICED;
+use crate::trials::consequences::Reading;
 use itertools::{Itertools, chain};
 use model::Model;
 use stats::Summary;
@@ -102,6 +104,37 @@ impl Cost {
 
     pub(super) fn amount(&self, path: &str) -> f64 {
         self.0.get(path).map_or(0.0, Resource::amount)
+    }
+
+    /// Each resource that is not free, and as `cost` the sum of those with a price.
+    pub(super) fn readings(&self) -> Vec<Reading> {
+        let paid = self.0.iter().filter(|(_, it)| !it.is_free);
+        let money = paid
+            .clone()
+            .filter_map(|(_, it)| Some(it.price? * it.amount()))
+            .reduce(|a, b| a + b);
+        let each = paid.map(|(path, it)| {
+            // Cores are shown for all instances that have run.
+            let owner = path
+                .strip_suffix(".cores")
+                .and_then(|service| self.0.get(&format!("{service}.instances")));
+            let (units, each) = match owner {
+                Some(all) if all.price.is_some() => (all, it.stated),
+                Some(all) => (all, it.stated / all.stated.max(1.0)),
+                None => (it, 1.0),
+            };
+            let mut reading = Reading::cost(path.clone(), units.amount() * each);
+            if units.measured.count() > 0 {
+                reading.negligible = INSTANCES_BY_CHANCE * each;
+            }
+            reading
+        });
+        let money = money.map(|money| {
+            let mut reading = Reading::cost("cost".to_owned(), money);
+            reading.negligible = UNNOTICED * money;
+            reading
+        });
+        money.into_iter().chain(each).collect()
     }
 
     fn savings(&self, other: &Self) -> Vec<Saving> {

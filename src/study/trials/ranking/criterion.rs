@@ -22,9 +22,10 @@ const NEGLIGIBLE_RECOVERY_MS: f64 = 1e3;
 impl Criterion {
     pub(super) const BEFORE_GOALS: [Self; 4] =
         [Self::Slos, Self::Recovery, Self::Harm, Self::Shortfall];
-    pub(super) const AFTER_GOALS: [Self; 6] = [
+    pub(super) const AFTER_GOALS: [Self; 7] = [
         Self::Served,
         Self::Cost,
+        Self::Budget,
         Self::LostWork,
         Self::Degraded,
         Self::TimeToRecover,
@@ -41,6 +42,7 @@ impl Criterion {
             Self::Goal(_) => "goal",
             Self::Served => "served",
             Self::Cost => "cost",
+            Self::Budget => "budget",
             Self::LostWork => "lost_work",
             Self::Degraded => "degraded",
             Self::TimeToRecover => "time_to_recover",

@@ -29,7 +29,7 @@ const TRADE_OFF_SIGNIFICANCE: f64 = 0.05;
 /// Among tied settings, a search prefers the smallest change whose shortfall is at most this multiple of the best one.
 const SIMILAR_SHORTFALL_FACTOR: f64 = 1.2;
 /// A setting is tested against so many of the rank before it, and so many trade-offs are kept. A sweep may have thousands.
-const MAX_RIVALS: usize = 32;
+pub(crate) const MAX_RIVALS: usize = 32;
 
 /// Settings by their positions among the contenders.
 pub(crate) struct Ranks {

@@ -5,6 +5,7 @@ use super::{Criterion, RankInput};
 use crate::measure::figures::times::Statistic;
 use crate::measure::key::{Figure, Kind, MetricKey};
 use crate::measure::objectives::{ObjectiveVerdict, Verdict};
+use crate::trials::consequences::Reading;
 
 /// The replications of a setting under one condition.
 pub(super) struct Cell<'a> {
@@ -109,6 +110,21 @@ impl Cell<'_> {
 }
 
 impl Term {
+    pub(super) fn of_budget(budget: &Reading, condition: usize) -> Self {
+        let input = RankInput {
+            criterion: Criterion::Budget,
+            condition: Some(condition),
+            metric: budget.metric.clone(),
+            mean: budget.value.mean,
+            allowed: None,
+            loss: budget.value.mean,
+        };
+        Self {
+            input,
+            losses: budget.runs.clone(),
+        }
+    }
+
     fn forgiven(mut self) -> Self {
         self.losses.fill(Some(0.0));
         self.input.loss = Some(0.0);
