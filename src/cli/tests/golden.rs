@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 use study::{Options, Progress};
 
 /// How much of a model is run: its main fault is in it, and less than 100 000 requests.
-const DURATIONS: [(&str, &str); 33] = [
+const DURATIONS: [(&str, &str); 34] = [
     ("bad_config", "6m"),
     ("bad_tenant", "20s"),
     ("bookshop", "30s"),
@@ -30,6 +30,7 @@ const DURATIONS: [(&str, &str); 33] = [
     ("mm1", "61s"),
     ("online_boutique", "30m"),
     ("order_rollback", "10m"),
+    ("orders", "100s"),
     ("poison_message", "5m"),
     ("proxy_memory", "130s"),
     ("queue_backlog", "5m"),

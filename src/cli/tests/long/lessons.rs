@@ -45,6 +45,7 @@ lessons! {
     mm1: [Figure("/workloads/customers/latency_ms/mean/mean", 4.85..5.15, "mean")],
     online_boutique: [Figure("/workloads/index/availability/mean", 0.995..1.1, "index")],
     order_rollback: [Figure("/deployments/0/rolled_back", 1.0..2.0, "rolled back"), Figure("/orders/wrong", 0.0..1.0, "orders")],
+    orders: [Figure("/workloads/buyers/availability/mean", 0.999..1.1, "availability")],
     poison_message: [Cause("poison", "shipments", None)],
     proxy_memory: [Cause("out_of_memory", "proxy", None)],
     queue_backlog: [Cause("workers", "mailer", None), Figure("/queues/mails/drain/time_ms/mean", 66e4..78e4, "drained")],
