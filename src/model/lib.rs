@@ -19,7 +19,7 @@ mod series;
 mod syntax;
 mod types;
 
-pub use language::decisions::{Decision, decisions};
+pub use language::decisions::{Decision, NO_CHANGE, decisions};
 pub use language::doubts::{
     DOUBT, GUESSED_RATE, INCOMPLETE, OPEN_QUESTION, doubt_about_unreached, doubts,
 };
@@ -38,6 +38,7 @@ pub use language::services::balancer::BALANCER_SETTINGS;
 pub use language::settings::{Key, STEP, effective_value, forms_in_schema, keys_within, word};
 pub use language::shape::LIMIT;
 pub use language::template::Template;
+pub use language::variant_edits::VariantName;
 pub use language::variants::{Scenario, read_scenarios};
 pub use lint::{
     Conflict, conflicts, lint, lint_for_runs, peak_offered_rate, pool_conflicts,
@@ -45,7 +46,7 @@ pub use lint::{
 };
 pub use series::{CsvColumns, UsedColumn, csv_rows, only_columns};
 pub use syntax::assumption::{Alternatives, Assumption};
-pub use syntax::edit::{Document, WrittenValue, edited};
+pub use syntax::edit::{Document, WrittenValue, edited, yaml_text};
 pub use syntax::files::{Files, is_within};
 pub use syntax::quantity::{Dimension, parse_duration, parse_quantity, parse_rate};
 pub use syntax::report::{Diagnostic, DiagnosticKind, Location, Report};

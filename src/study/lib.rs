@@ -110,7 +110,7 @@ pub use store::output::{
 };
 
 // `report` reads the warnings that begin with these, and does not know `model`.
-pub use model::{DOUBT, INCOMPLETE, OPEN_QUESTION};
+pub use model::{DOUBT, INCOMPLETE, OPEN_QUESTION, Set};
 
 /// Explains a run from its record: what went wrong, and why. Nothing is simulated.
 pub mod explain {

@@ -1,20 +1,18 @@
 //! The cures of a model as an interactive page offers them.
 
-use super::edit::unfolded;
 use super::outline::check_size;
 use crate::request::request;
 use crate::{Answer, Error, ExplainRequest, ExplainResult, Job, Project, Question, Render, Style};
 use report::view::Offers;
 use schemars::JsonSchema;
 use serde::Serialize;
-use study::explain::Cure;
 
 request! {
     /// Searches for fixes as `explain` does, and words them for an interactive page.
     CuresRequest {}
 }
 
-/// Each fix in words, and with the text of the changed model.
+/// Each fix in words, and with its changes.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 pub struct CuresResult {
     #[serde(flatten)]
@@ -36,16 +34,7 @@ impl Question for CuresRequest {
             let explained = job.answer(progress)?.result;
             let explanation = &explained.explanation;
             let search = explanation.search.clone().unwrap_or_default();
-            let apply = |cure: &Cure| {
-                let text = input.template.text();
-                // What was only set for the question, such as the faults of a scenario, stays out of the text.
-                let own = cure.advice.sets().iter().filter(|set| !asked.contains(set));
-                Some(unfolded(
-                    text,
-                    &model::edited(text, &Vec::from_iter(own.cloned()))?,
-                ))
-            };
-            let offers = Offers::new(&explanation.cures, &search, &apply);
+            let offers = Offers::new(&explanation.cures, &search, &asked);
             Ok(Answer::new(
                 search.violations,
                 true,

@@ -9,7 +9,7 @@ use crate::project::Input;
 use crate::values::values;
 use crate::{Error, Set, Variant};
 use itertools::{Itertools, chain};
-use model::{Loaded, Model, Scenario, has_disturbances, without_faults};
+use model::{Document, Loaded, Model, NO_CHANGE, Scenario, has_disturbances, without_faults};
 use study::{DecisionContext, Described, RowRole, changes_conditions};
 
 /// The name that stands for the model itself and all its scenarios.
@@ -17,9 +17,6 @@ pub(super) const ALL: &str = "all";
 /// The names of the rows without a scenario.
 const NO_FAULT: &str = "no fault";
 const AS_WRITTEN: &str = "as written";
-
-/// The name of the unchanged model in a decision without `today`.
-pub(super) const NO_CHANGE: &str = "no change";
 
 /// All runs of a table are kept until it is ranked, which takes about 1 MiB for a cell of a small model.
 const MAX_CELLS: usize = 2500;
@@ -202,7 +199,8 @@ impl Decision {
                 ..option.clone()
             })
         }));
-        let all = [ALL.to_owned()];
+        let scenarios = known.iter().filter(|it| it.option_sets.is_none());
+        let all = Vec::from_iter(scenarios.map(|it| it.name.clone()));
         let names = match &stated.scenarios {
             _ if !request.scenario.is_empty() => &request.scenario[..],
             Some(names) => names,
@@ -388,6 +386,10 @@ impl Decision {
         // A setting may change a part of the deployments that only some scenarios have.
         let is_deployed_by_rows = self.rows.iter().any(Row::sets_deployments)
             && inputs[0].model(sets)?.model.deployments.is_empty();
+        let document = self
+            .stated
+            .as_ref()
+            .and_then(|_| Document::new(inputs[0].template.text().to_owned()));
         let cell = |row: &Row, setting: &Wanted| {
             let mut setting = setting.clone();
             if is_deployed_by_rows && !row.sets_deployments() {
@@ -405,7 +407,11 @@ impl Decision {
                     let own = by_input[setting.input]
                         .iter()
                         .find(|own| own.name == row.name);
-                    [own.map_or(&**sets, changes), &setting.sets].concat()
+                    let sets = own.map_or(&**sets, changes);
+                    let moved = document
+                        .as_ref()
+                        .map(|it| it.sets_after(sets, &setting.sets));
+                    [sets, moved.as_ref().unwrap_or(&setting.sets)].concat()
                 }
             };
             Ok(Wanted { sets, ..setting })

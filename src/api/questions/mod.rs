@@ -39,7 +39,7 @@ pub use check::{AssumedValue, CheckRequest, CheckResult, PlacedInstance};
 pub use compare::{CompareRequest, CompareResult, OwnSetting};
 pub use complete::{CompleteRequest, Completion, Completions};
 pub use cures::{CuresRequest, CuresResult};
-pub use edit::{Change, EditRequest, EditedModel};
+pub use edit::{Change, EditRequest, EditedModel, Entry};
 pub use explain::{ExplainRequest, ExplainResult};
 pub use export::{ExportRequest, ExportResult};
 pub use fit::{FitRequest, FitResult};

@@ -9,7 +9,7 @@ use study::advice::{ModelFile, diff};
 use study::compare::{Comparison, Correction};
 
 request! {
-    /// Compares the model with an earlier text of it, both as they are assumed. Its report has the change and both runs.
+    /// Compares the model and the project's changes with an earlier text of it, both as they are assumed. Its report has the change and both runs.
     ProofRequest {
         /// The earlier text.
         before: String,
@@ -36,10 +36,11 @@ impl Question for ProofRequest {
     type Result = Proof;
 
     fn prepare(self, project: &Project) -> Result<Job<Proof>, Error> {
-        let (name, text) = (
-            project.file.display().to_string(),
-            project.text(&project.file)?,
-        );
+        let now = project.input()?.model(&project.sets)?.model;
+        let name = project.file.display().to_string();
+        let text = model::edited(&project.text(&project.file)?, &project.sets);
+        let text = text
+            .ok_or_else(|| Error::input("the changes cannot be written into the model's text"))?;
         let patch = diff(
             ModelFile {
                 name: &name,
@@ -48,16 +49,16 @@ impl Question for ProofRequest {
             },
             &text,
         );
-        let now = project.input()?.model(&project.sets)?.model;
         // Settings are named after their files, which stay beside the data that they name.
         let [before, after] =
             ["before.yaml", "after.yaml"].map(|it| project.file.with_file_name(it));
-        let both = project
+        let mut both = project
             .clone()
             .with_file(&before, self.before)
             .with_file(&after, &*text)
             .with_main(&before);
-        let earlier = both.input()?.model(&both.sets)?.model;
+        both.sets.clear();
+        let earlier = both.input()?.model(&[])?.model;
         let (replications, seed) = (Some(self.replications), Some(earlier.run.seed));
         let request = CompareRequest {
             others: vec![after],

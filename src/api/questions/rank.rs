@@ -1,10 +1,11 @@
 //! A comparison with its settings ranked.
 
 use super::compare::{CompareRequest, MAX_REPLICATIONS, inputs, stem};
-use super::decision::{Decision, NO_CHANGE};
+use super::decision::Decision;
 use crate::values::values;
 use crate::{Error, File, Job, Project, Render, Style};
 use itertools::{Itertools, chain};
+use model::NO_CHANGE;
 use report::{About, Answered, Latex, decision_files, decision_latex, decisions_document};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

@@ -30,9 +30,15 @@ const CHANGEABLE_KEYS: [&str; 8] = [
     "endpoints",
 ];
 
+const EXAMPLE: &str = "such as `{services.payment.workers: 2}`";
+
 impl Value for Changes {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
         let entries = values_by_path(node, cx)?;
+        if entries.is_empty() {
+            cx.problem(node.span, "this changes nothing")
+                .help(format!("add a path and its value, {EXAMPLE}"));
+        }
         let before = cx.problems.len();
         for (key, _) in entries {
             check_path(key, cx);
@@ -54,15 +60,10 @@ impl Value for Changes {
 
 /// The entries of a map of new values, written as PATH: VALUE; at least one.
 pub(crate) fn values_by_path<'n>(node: &'n Node, cx: &mut Reader<'_>) -> Option<&'n [(Key, Node)]> {
-    const EXAMPLE: &str = "such as `{services.payment.workers: 2}`";
     let NodeKind::Map(entries) = &node.kind else {
         cx.expected("a map of paths and values", node).help(EXAMPLE);
         return None;
     };
-    if entries.is_empty() {
-        cx.problem(node.span, "this changes nothing")
-            .help(format!("add a path and its value, {EXAMPLE}"));
-    }
     Some(entries)
 }
 

@@ -20,10 +20,13 @@ record! {
         optional today: String,
         /// By name: the new values of each option, as PATH: VALUE.
         required options: Labelled<ScenarioSets>,
-        /// The scenarios that all options must face; when absent, all that change faults, deployments or load.
+        /// The scenarios that all options must face; all when absent.
         optional scenarios: List<String, 0>,
     }
 }
+
+/// The name of the unchanged model in a decision without `today`.
+pub const NO_CHANGE: &str = "no change";
 
 pub(super) type Decisions = NamedMap<DecisionShape>;
 
@@ -77,13 +80,16 @@ fn mistakes(decision: &Node, scenarios: &[&str]) -> Vec<Problem> {
         problem.help("add one, such as `more workers: {services.api.workers: 16}`");
         problems.push(problem);
     }
-    if let Some(today) = decision.get("today")
-        && options(decision)
-            .iter()
-            .any(|(name, _)| name.text == today.text())
+    let today = decision.get("today").map_or(NO_CHANGE, Node::text);
+    if let Some((name, _)) = options(decision)
+        .iter()
+        .find(|(name, _)| name.text == today)
     {
-        let mut problem = Problem::new(today.span, "an option has the same name");
-        problem.help("`today` names the unchanged model, which needs no entry in `options`");
+        let mut problem = Problem::new(
+            name.span,
+            format!("`{}` is the name of the unchanged model", truncated(today)),
+        );
+        problem.help("that needs no entry in `options`, and `today` gives it another name");
         problems.push(problem);
     }
     for name in scenario_names(decision).into_iter().flatten() {

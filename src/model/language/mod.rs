@@ -48,4 +48,5 @@ pub(crate) mod schema;
 pub(crate) mod experiment;
 pub(crate) mod file;
 pub(crate) mod template;
+pub(crate) mod variant_edits;
 pub(crate) mod variants;

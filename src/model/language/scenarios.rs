@@ -16,11 +16,10 @@ record! {
         /// New values, as PATH: VALUE; the paths are those of `--set`.
         optional set: ScenarioSets,
         /// Faults in addition to the model's own.
-        optional faults: List<FaultShape, 1>,
+        optional faults: List<FaultShape, 0>,
         /// How often it happens. With `slo.period`, `compare` adds up the error budget that all scenarios use.
         optional frequency: Frequency,
     }
-    any_of { "set", "faults" }
 }
 
 /// Scenarios or options by name; names may have spaces. Reading them only checks their form: the changed models
@@ -79,7 +78,6 @@ impl Value for ScenarioSets {
         parsed(
             r#"{
                 "type": "object",
-                "minProperties": 1,
                 "description": "Paths of the model, and their new values."
             }"#,
         )

@@ -146,10 +146,22 @@ impl Template {
 
     /// The scenarios that can run, and the name of each other one with its first error.
     pub fn valid_scenarios(&self, loaded: &Loaded) -> (Vec<Scenario>, Vec<(String, String)>) {
-        let (scenarios, mut problems) = read_each(loaded, &self.files, &self.registry);
-        problems.dedup_by(|a, b| a.0 == b.0);
-        let errors = problems.into_iter().map(|(name, it)| (name, it.message));
-        (scenarios, errors.collect())
+        let (mut scenarios, mut errors) = (Vec::new(), Vec::new());
+        for (name, read) in read_each(loaded, &self.files, &self.registry) {
+            match read {
+                Ok(scenario) => scenarios.push(scenario),
+                Err(problems) => {
+                    errors.extend(problems.into_iter().next().map(|it| (name, it.message)))
+                }
+            }
+        }
+        (scenarios, errors)
+    }
+
+    /// Each scenario and then each option, or its errors.
+    pub fn each_scenario(&self, loaded: &Loaded) -> Vec<Result<Scenario, Report>> {
+        let all = read_each(loaded, &self.files, &self.registry).into_iter();
+        Vec::from_iter(all.map(|(_, read)| read.map_err(|own| loaded.sources.report(own))))
     }
 }
 

@@ -78,7 +78,7 @@ impl<'a> Written<'a> {
 }
 
 /// The first scenario of a decision that sets the deployments of which an option changes a part.
-fn scenario_with_events<'a>(
+pub(super) fn scenario_with_events<'a>(
     scenarios: &'a [(Key, Node)],
     decision: &Node,
     option: &Node,
@@ -107,58 +107,58 @@ pub fn read_scenarios(
     files: &dyn Files,
     registry: &Registry,
 ) -> Result<Vec<Scenario>, Report> {
-    let (scenarios, problems) = read_each(loaded, files, registry);
+    let (mut scenarios, mut problems) = (Vec::new(), Vec::new());
+    for (_, read) in read_each(loaded, files, registry) {
+        match read {
+            Ok(scenario) => scenarios.push(scenario),
+            Err(own) => problems.extend(own),
+        }
+    }
     if problems.is_empty() {
         return Ok(scenarios);
     }
-    let problems = problems.into_iter().map(|(_, problem)| problem);
-    Err(loaded.sources.report(problems.collect()))
+    Err(loaded.sources.report(problems))
 }
 
-/// The valid scenarios, and the problems of the others after their names.
+/// The name of each scenario and option, and its model or its problems.
 pub(super) fn read_each(
     loaded: &Loaded,
     files: &dyn Files,
     registry: &Registry,
-) -> (Vec<Scenario>, Vec<(String, Problem)>) {
-    let sources = &loaded.sources;
-    let (mut scenarios, mut problems) = (Vec::new(), Vec::new());
-    for written in Written::all(sources) {
-        let name = &written.name;
+) -> Vec<(String, Result<Scenario, Vec<Problem>>)> {
+    let read = |written: Written<'_>| {
         let mut cx = root::reader(files, registry);
-        let changed = changed(sources, &written, &mut cx);
-        let read = changed.and_then(|(mut tree, sets)| {
-            let assumed = settle(&mut tree, &mut cx);
-            let model = root::read(&tree, &loaded.model.name, &mut cx)?;
-            if cx.problems.is_empty() {
-                check_ends(&tree, &assumed, &mut cx);
-            }
-            Some((model, sets))
-        });
-        match read {
-            Some((mut model, mut sets)) if cx.problems.is_empty() => {
-                model.name = format!("{}, {name}", model.name);
-                sets.push(Set::new(
-                    "name",
-                    Json::from(model.name.as_str()).to_string(),
-                ));
-                scenarios.push(Scenario {
-                    name: name.clone(),
-                    model,
-                    sets,
-                    frequency: (written.scenario)
-                        .and_then(|it| Frequency::per_second(it.get("frequency")?.text())),
-                    option_sets: written.option.map(decisions::sets),
-                });
-            }
-            _ => problems.extend(
-                cx.problems
-                    .into_iter()
-                    .map(|p| (name.clone(), placed(p, &written))),
-            ),
-        }
+        let scenario = read_one(loaded, &written, &mut cx).filter(|_| cx.problems.is_empty());
+        let problems = cx.problems.into_iter().map(|it| placed(it, &written));
+        let read = scenario.ok_or_else(|| problems.collect());
+        (written.name, read)
+    };
+    Written::all(&loaded.sources)
+        .into_iter()
+        .map(read)
+        .collect()
+}
+
+fn read_one(loaded: &Loaded, written: &Written<'_>, cx: &mut Reader<'_>) -> Option<Scenario> {
+    let (mut tree, mut sets) = changed(&loaded.sources, written, cx)?;
+    let assumed = settle(&mut tree, cx);
+    let mut model = root::read(&tree, &loaded.model.name, cx)?;
+    if cx.problems.is_empty() {
+        check_ends(&tree, &assumed, cx);
     }
-    (scenarios, problems)
+    model.name = format!("{}, {}", model.name, written.name);
+    sets.push(Set::new(
+        "name",
+        Json::from(model.name.as_str()).to_string(),
+    ));
+    Some(Scenario {
+        name: written.name.clone(),
+        model,
+        sets,
+        frequency: (written.scenario)
+            .and_then(|it| Frequency::per_second(it.get("frequency")?.text())),
+        option_sets: written.option.map(decisions::sets),
+    })
 }
 
 /// Names the scenario in a problem that is reported outside of it.

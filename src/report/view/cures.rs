@@ -1,10 +1,11 @@
-//! Cures as a page offers them: a line each, with the text that applies it.
+//! Cures as a page offers them: a line each, with the changes that apply it.
 
 use crate::explain::cures::{
     figures, further, outcome, price, ranked, title, trade_offs, tried, verdict,
 };
 use crate::units::significant;
 use serde::Serialize;
+use study::Set;
 use study::explain::{Cure, CureOutcome, CureSearch};
 
 /// What a search for cures has found, in words.
@@ -26,17 +27,13 @@ struct Offer {
     /// Its figures and its price.
     details: Vec<String>,
     drawbacks: Vec<String>,
-    /// The model with it; `None` if it cannot be written into the text.
-    text: Option<String>,
+    /// Each path that it changes, and its new value.
+    sets: Vec<(String, String)>,
 }
 
 impl Offers {
-    /// `apply` gives the text of the model with a cure.
-    pub fn new(
-        cures: &[Cure],
-        search: &CureSearch,
-        apply: &dyn Fn(&Cure) -> Option<String>,
-    ) -> Self {
+    /// What was only set for the question, such as the faults of a scenario, is `asked`, and no part of a cure.
+    pub fn new(cures: &[Cure], search: &CureSearch, asked: &[Set]) -> Self {
         let offer = |cure: &Cure| Offer {
             change: title(cure),
             result: result(cure, search.has_objectives),
@@ -49,7 +46,10 @@ impl Offers {
             ]
             .concat(),
             drawbacks: trade_offs(cure),
-            text: apply(cure),
+            sets: (cure.advice.sets().iter())
+                .filter(|set| !asked.contains(set))
+                .map(|set| (set.path.clone(), set.value.clone()))
+                .collect(),
         };
         let others = further(search).into_iter();
         let others = others.flat_map(|(heading, lines)| {

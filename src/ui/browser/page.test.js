@@ -194,7 +194,7 @@ for (const transport of TRANSPORTS) {
     await sees(page, "#weakest", "So far, weaknesses");
     await change(page, () => press(page, /^Watch/));
     await sees(page, "#verdict", "misses");
-    assert.doesNotMatch(await page.inputValue("#text"), /at: 20s/);
+    await sees(page, "#entry", "Edits go to the scenario");
   });
 
   scenario("dropped traces and manifests become a model, and other files a message", {}, async page => {
@@ -260,17 +260,17 @@ for (const transport of TRANSPORTS) {
     assert.match(await page.inputValue("#text"), /hold: db\s+steps:.*publish: mails.*admins:\s+\{?target: db.query.*rate: 5\/s/s);
     await press(page, "service consumer");
     await change(page, () => page.keyboard.press("Delete"));
-    await sees(page, "#notice", "Removed with it: the queue mails, a step of app");
+    await sees(page, "#notice", "removed, too: the queue mails, a step of app");
   });
 
-  scenario("a variant takes the place of the one before, and all can be compared", {}, async page => {
+  scenario("what an example suggests becomes an option, and all are compared", {}, async page => {
     await page.locator(".card", { hasText: "cpu_limits" }).scrollIntoViewIfNeeded();
     await press(page, "4 cores");
     await sees(page, "#difference.good", "4 cores");
     await press(page, "shorter period");
     await sees(page, "#changes", "shorter period");
     assert.match(await page.inputValue("#text"), /cores: 2/);
-    await press(page, "Scenarios");
+    await press(page, "Decision");
     await sees(page, "#compare .verdict.good", "4 cores");
   });
 

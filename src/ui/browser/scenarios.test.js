@@ -1,9 +1,10 @@
-// Scenarios on the page, and the controls that an architect needs with them.
+// Decisions, options and scenarios on the page, and the controls that an architect needs with them.
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { after, test } from "node:test";
-import { clickArrow, enter, field, press, sees, share } from "./hands.js";
-import { answered, change, launch, stormglass, withPage } from "./support.js";
+import { addBox, clickArrow, dragArrow, enter, field, hasText, press, sees, share } from "./hands.js";
+import { answered, change, launch, stormglass, TRANSPORTS, withPage } from "./support.js";
 
 const PAY = `run: {duration: 20s, warmup: 0s}
 slo: {workloads: {payers: {availability: 99%}}}
@@ -19,7 +20,11 @@ workloads:
   payers: {target: pay.send, arrivals: {deterministic: {rate: 20/s}}}
 scenarios:
   fraud down: {faults: [{at: 5s, for: 5s, crash: {service: fraud}}]}
-  larger: {set: {services.fraud.workers: 8}}
+decisions:
+  size:
+    question: How large?
+    options:
+      larger: {services.fraud.workers: 8}
 `;
 
 const browser = await launch();
@@ -29,13 +34,22 @@ const withModel = (name, text, use) => test(`scenarios: ${name}`, { timeout: 300
   await answered(page);
   await use(page, more);
 }));
-const pressed = page => page.textContent("#variant-row [aria-pressed=true]");
 
 async function choose(page, name) {
-  await press(page, name);
-  await sees(page, "#variant-row [aria-pressed=true]", name);
+  await page.locator("#entries").getByRole("button", { name, exact: true }).click();
+  await sees(page, "#entries [aria-pressed=true]", name);
   await answered(page);
 }
+
+async function addEntry(page, kind, name) {
+  await press(page, `New ${kind}`);
+  await page.locator("#entry input:focus").waitFor();
+  await page.keyboard.type(`${name}\n`);
+  await sees(page, "#entries [aria-pressed=true]", name);
+  await answered(page);
+}
+
+const textOf = page => page.inputValue("#text");
 
 async function savedRun(page, folder, ...flags) {
   if (await page.isEnabled("#save")) await press(page, "Save");
@@ -43,81 +57,116 @@ async function savedRun(page, folder, ...flags) {
   return JSON.parse(stormglass(folder, "run", "model.yaml", "--format", "json", ...flags));
 }
 
-withModel("one stays selected during edits, is on both sides of a report, and is not saved into the base model", PAY, async (page, { folder, file }) => {
-  await choose(page, "fraud down");
-  assert.equal(await page.inputValue("#text"), PAY);
-  await sees(page, "#difference", /Worse: availability falls from 100 % to 74.8 %/);
-  await clickArrow(page, "call from pay to fraud");
-  await page.click("#further summary");
-  await change(page, () => field(page, "fallback").click());
-  assert.equal(await pressed(page), "fraud down");
-  // 101 of 399 requests meet the crash, with those at both its ends. Before the edit they fail, and after it they are degraded.
-  assert.match(await share(page, /the before.after report/), /availability 74.8 % → 100 %, but only by degraded/);
-  assert.equal((await savedRun(page, folder)).workloads.payers.degraded, 0);
-  assert.equal(readFileSync(file, "utf8").match(/crash/g).length, 1);
-  await choose(page, "base model");
-  assert.equal(await page.locator("#faults button").count(), 0);
-});
+for (const transport of TRANSPORTS) {
+  test(`scenarios: ${transport}: a drawing gets two options and two scenarios, and the record of \`compare\``, { timeout: 300_000 }, () => withPage(browser, { transport }, async (page, { folder }) => {
+    await press(page, "New");
+    await answered(page);
+    const blank = await textOf(page);
+    await addBox(page, "Database", "db");
+    await dragArrow(page, "web", "db");
+    await page.keyboard.press("Control+s");
+    await page.locator("#file-name:focus").waitFor();
+    await page.keyboard.type("drawn\n");
+    await sees(page, "#notice", "Saved as");
+    const drawing = await textOf(page);
+    for (const [name, label, value] of [["retry: 3", "attempts", "3"], ["a, b", "timeout", "40ms"]]) {
+      await addEntry(page, "option", name);
+      await clickArrow(page, "call from web to db");
+      await change(page, () => enter(page, label, value));
+    }
+    await addEntry(page, "scenario", "no fault");
+    await press(page, "service db");
+    await change(page, () => press(page, "Errors"));
+    await addEntry(page, "scenario", "small db");
+    await press(page, "service db");
+    await change(page, () => enter(page, "workers", "1"));
+    const text = await textOf(page);
+    assert.ok(text.startsWith(drawing));
+    page.on("dialog", dialog => dialog.accept());
+    await page.reload();
+    await sees(page, "#entries [aria-pressed=true]", "small db");
+    assert.equal(await textOf(page), text);
+    await choose(page, "decision");
+    const [file] = await Promise.all([page.waitForEvent("download"), press(page, "Download it as Markdown")]);
+    writeFileSync(join(folder, "drawn.yaml"), text);
+    const tables = record => record.split("\n").filter(line => line.startsWith("|"));
+    const record = tables(readFileSync(await file.path(), "utf8"));
+    assert.deepEqual(record, tables(stormglass(folder, "compare", "drawn.yaml", "--format", "markdown")));
+    for (const name of ["retry: 3", "a, b", "no fault", "small db"]) assert.ok(record.join("").includes(name), name);
+    while (await page.isEnabled("#undo")) await press(page, "Undo");
+    assert.equal(await textOf(page), blank);
+  }));
+}
 
-withModel("what a scenario sets is edited in the scenario", PAY, async page => {
+withModel("an edit goes to the selected one, whose fields show the model's values, and the report compares it with the model", PAY, async page => {
   await choose(page, "fraud down");
+  // 101 of 399 requests meet the crash, with those at both its ends.
+  await sees(page, "#difference", /Worse: availability falls from 100 % to 74.8 %/);
+  assert.match(await share(page, /the before.after report/), /availability falls from 100 % to 74.8 %/);
   await page.click("#faults button");
   await change(page, () => enter(page, "lasts", "2s"));
   await choose(page, "larger");
   await press(page, "service fraud");
   assert.equal(await field(page, "workers").inputValue(), "8");
   await change(page, () => enter(page, "workers", "6"));
-  assert.match(await page.inputValue("#text"), /fraud: \{workers: 4,.*scenarios:.*for: 2s.*services.fraud.workers: 6/s);
+  assert.deepEqual(await page.locator("#controls .in-model:not(:empty)").allTextContents(), ["model: 4"]);
+  assert.equal(await textOf(page), PAY.replace("for: 5s", "for: 2s").replace("workers: 8", "workers: 6"));
+  await choose(page, "The model");
+  assert.equal(await page.locator("#faults button").count(), 0);
 });
 
-withModel("a fix for a scenario leaves its fault out of the base model", PAY.replace("crash: {service: fraud}", "slow: {service: fraud, factor: 25}"), async page => {
-  await choose(page, "fraud down");
-  await change(page, () => press(page, "Apply"));
-  assert.equal((await page.inputValue("#text")).match(/factor: 25/g).length, 1);
-  assert.equal(await pressed(page), "fraud down");
+withModel("a call that only an option gives a policy has its fields, and its removal says what went with it", PAY.replace(", policy: p", ""), async page => {
+  await choose(page, "larger");
+  await clickArrow(page, "call from pay to fraud");
+  await change(page, () => enter(page, "timeout", "2s"));
+  await choose(page, "The model");
+  assert.equal(await field(page, "timeout").inputValue(), "");
+  await choose(page, "larger");
+  assert.equal(await field(page, "timeout").inputValue(), "2s");
+  await choose(page, "The model");
+  await change(page, () => press(page, "Remove the arrow"));
+  await sees(page, "#notice", "policies.pay_to_fraud of the option larger");
+  assert.doesNotMatch(await textOf(page), /pay_to_fraud/);
 });
 
-withModel("the table has the settings by the scenarios", PAY, async page => {
-  const cells = selector => page.locator("#scenarios-table").locator(selector).allTextContents();
-  await press(page, "Scenarios");
-  await sees(page, "#scenarios-table", "larger");
-  assert.deepEqual((await cells("thead th")).slice(1), ["model", "larger"]);
-  assert.deepEqual(await cells("tbody tr > *"), [
-    "no fault", "100 %", "100 %",
-    "fraud down", "✗ 74.8 %", "✗ 74.8 %",
-    "points short", "24.2", "24.2",
-  ]);
-  await change(page, () => page.fill("#text", PAY.replace("[{timeout", "[fallback, {timeout")));
-  await press(page, "Scenarios");
-  await page.check("#compare [name=opened]");
-  await sees(page, "#scenarios-table", "100 % (25 % degraded)");
-  assert.deepEqual((await cells("thead th")).slice(1), ["now", "before"]);
+withModel("an entry is renamed and deleted, and a name that cannot be has its reason", PAY, async page => {
+  await addEntry(page, "option", "smaller");
+  const name = page.locator("#entry input").first();
+  await name.fill("larger").then(() => name.press("Enter"));
+  await sees(page, "#entry [role=alert]", "is taken");
+  await change(page, () => press(page, "Delete the option"));
+  assert.equal(await textOf(page), PAY);
+  await press(page, "Undo");
+  await sees(page, "#entries [aria-pressed=true]", "smaller");
 });
 
-withModel("edits are kept as a setting and as a scenario, and the ticked ones make the record", PAY, async (page, { folder }) => {
-  const ticks = list => page.locator(`#ticked-${list} label`).allTextContents().then(all => all.map(name => name.trim()));
-  const keep = async (edit, name, kind) => {
-    const text = edit(await page.inputValue("#text"));
-    await change(page, () => page.fill("#text", text));
-    await press(page, "Scenarios");
-    await page.fill("#keep input", name);
-    await press(page, `Keep as a ${kind}`);
-    await sees(page, "#scenarios-table", name);
-  };
-  await keep(text => text.replace("[{timeout", "[fallback, {timeout"), "soft landing", "setting");
-  await keep(text => `${text}faults: [{at: 5s, for: 2s, crash: {service: pay}}]\n`, "pay down", "scenario");
-  assert.deepEqual([await ticks("settings"), await ticks("scenarios")], [["soft landing", "larger"], ["pay down", "fraud down"]]);
-  assert.ok((await page.inputValue("#text")).startsWith(PAY.split("scenarios:")[0]));
-  await page.getByRole("checkbox", { name: "larger" }).uncheck();
-  await page.locator("#scenarios-table th", { hasText: "larger" }).waitFor({ state: "detached" });
-  await sees(page, "#scenarios-table", "soft landing");
-  const [file] = await Promise.all([page.waitForEvent("download"), press(page, "Download it as Markdown")]);
-  await savedRun(page, folder);
-  const flags = ["--setting", "soft landing", "--scenario", "pay down", "--scenario", "fraud down", "--as-assumed", "--format", "markdown"];
-  const tables = text => text.split("\n").filter(line => line.startsWith("|"));
-  const record = tables(readFileSync(await file.path(), "utf8"));
-  assert.deepEqual(record, tables(stormglass(folder, "compare", "model.yaml", ...flags)));
-  assert.match(record.find(line => line.startsWith("| fraud down | 100")), /25 % degraded.*74\.8 %/);
+withModel("one that no longer applies is named at once", PAY.replace("service: fraud", "instance: fraud-2").replace("fraud: {", "fraud: {instances: 2, "), async page => {
+  await press(page, "service fraud");
+  await change(page, () => enter(page, "instances", "1"));
+  await sees(page, "#broken", "fraud down");
+});
+
+withModel("Save includes the value that is being typed", PAY, async (page, { file }) => {
+  await press(page, "service ledger");
+  await field(page, "workers").fill("7");
+  await page.keyboard.press("Control+s");
+  await hasText(page, /workers: 7/);
+  await sees(page, "#save", "Saved");
+  assert.match(readFileSync(file, "utf8"), /ledger: \{workers: 7/);
+});
+
+withModel("the record gets more runs, loses a scenario, and leads to a fix that becomes an option", PAY.replace("crash: {service: fraud}", "slow: {service: fraud, factor: 25}"), async page => {
+  await choose(page, "size");
+  await press(page, "Compare with 20 runs of each");
+  await sees(page, "#compare", "Compare with 40 runs of each");
+  await page.uncheck("#faced input");
+  await hasText(page, /scenarios: \[\]/);
+  await page.check("#faced input");
+  await press(page, "Find fixes for fraud down");
+  await change(page, () => press(page, "Add as an option"));
+  await sees(page, "#entries [aria-pressed=true]", "fix");
+  assert.equal((await textOf(page)).match(/factor: 25/g).length, 1);
+  assert.ok((await textOf(page)).startsWith(PAY.split("scenarios:")[0]));
 });
 
 withModel("a workload's SLO, a rate limit and the protocol can be changed", PAY, async (page, { folder }) => {

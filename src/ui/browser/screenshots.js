@@ -29,6 +29,12 @@ await withPage(browser, { transport: "server" }, async (page, { folder }) => {
   const beforeAfter = join(folder, "before-after.html");
   await download.saveAs(beforeAfter);
 
+  await button(/^(Examples|All models)/).click();
+  await button(/^orders/).click();
+  await button("retries").click();
+  await page.locator("#compare .verdict").first().waitFor();
+  await page.screenshot({ path: join(pictures, "decision.png") });
+
   await capture(beforeAfter, 640, "before_after.png");
   await capture(report, 1130, "report.png");
 }).finally(() => browser.close());

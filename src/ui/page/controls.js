@@ -76,10 +76,11 @@ function showPart(part) {
   one("#kind").textContent = part?.kind ?? "part";
   const { key = "", kind = "", name = "", note = "", controls = [], more = [], actions = [], near = [] } = part ?? {};
   const faults = groups.get("fault") ?? [];
-  one("#part-note").replaceChildren(...prose(note));
+  one("#part-note").replaceChildren(...part?.isOwn ? [make("span", { className: "in-model" }, "The model does not have this. ")] : [], ...prose(note));
   showMain(controls);
   showFurther(more);
   one("#further").hidden = !more.length;
+  if (more.some(({ inModel }) => inModel !== undefined)) one("#further").toggleAttribute("open", true);
   one("#further summary").textContent = `More: ${[...new Set(more.map(({ label }) => label.replace(/:.*| of .*/, "")))].join(", ")}`;
   const addFault = async (/** @type {Action} */ action) => {
     const fault = await harmfulChange(action).catch(error => { if (error.name !== "AbortError") throw error; });
@@ -101,7 +102,7 @@ function showPart(part) {
 
 /** @param {boolean} isOn */
 function setControlsOn(isOn) {
-  all("#side fieldset, [data-add]").forEach(set => set.toggleAttribute("disabled", !isOn));
+  all("#side fieldset:not(#entry), [data-add]").forEach(set => set.toggleAttribute("disabled", !isOn));
 }
 
 export function enableControls() {

@@ -1,25 +1,31 @@
 // Searches for fixes while the user looks at a result, and offers those that it has tried.
 import { make, one } from "../../report/media/html/assets/dom.js";
-import { button, explained, fold, listOf, plural, prose } from "./elements.js";
+import { button, explained, fold, listOf, notifyOf, plural, prose } from "./elements.js";
+import { addEntry } from "./entries.js";
 import { pause, unlessCancelled } from "./events.js";
 import { giveWayTo, viewed } from "./runs.js";
-import { keyOfSubject } from "./scenario.js";
-import { askAbout, changed, model, opened, setText } from "./session.js";
+import { askAbout, changed, editModel, homeOfFixes, model, opened } from "./session.js";
+import { keyOfSubject } from "./subject.js";
 
 /** How long a text must stay before the search starts. */
 const SETTLE_MS = 400;
 
-/** @type {Map<string, Cures>} By the text and the scenario. */
+/** @type {Map<string, Cures>} By the text and the selection. */
 const knownCures = new Map();
 /** @type {AbortController | undefined} Of the search for the present text. */
 let cureSearch;
 
 /** @param {Cures["cures"][number]} cure */
-function cureRow({ change, result, is_enough, details, drawbacks, text }) {
+function cureRow({ change, result, is_enough, details, drawbacks, sets }) {
   const summary = make("summary", {}, make("b", {}, ...prose(change)), ": ", make("span", { className: is_enough ? "good" : "warn" }, result),
     ...drawbacks.length ? [make("span", { className: "warn" }, ` · ${plural(drawbacks.length, "trade-off")}`)] : []);
-  const apply = text ? button("Apply", () => setText(text, change, { caveats: drawbacks }), { className: "primary" }) : make("small", {}, "Change it in the text");
-  return make("div", { className: "cure" }, apply, make("details", {}, summary, listOf([...details, ...drawbacks.map(words => `trade-off: ${words}`)])));
+  const changes = sets.map(([path, value]) => ({ id: `set ${path}`, value }));
+  const apply = button(model.selected?.scenario ? "Apply to the model" : "Apply", async () => {
+    const failure = await editModel(changes, change, { caveats: drawbacks, within: homeOfFixes() });
+    if (failure) notifyOf("The fix cannot be written into the text.", failure);
+  }, { className: "primary" });
+  const add = homeOfFixes() ? [] : [button("Add as an option", () => addEntry("option", "fix", changes))];
+  return make("div", { className: "cure" }, apply, ...add, make("details", {}, summary, listOf([...details, ...drawbacks.map(words => `trade-off: ${words}`)])));
 }
 
 /** @param {Cures} found */

@@ -1,8 +1,9 @@
 // What has changed since the setting before, and whether that makes a difference.
 import { all, make, one } from "../../report/media/html/assets/dom.js";
 import { explained, fold, listOf, parsed, plural, prose } from "./elements.js";
-import { compared, comparedSteps, compareWithOpened, viewed } from "./runs.js";
+import { compared, compareWithOpened, viewed } from "./runs.js";
 import { model, opened } from "./session.js";
+import { variantName } from "./subject.js";
 
 /** The other differences are folded, so that the charts stay in their place. */
 const SHOWN_DIFFERENCES = 2;
@@ -19,13 +20,13 @@ function showJudgement(className, headline, ...lines) {
 }
 
 /** @param {import("./runs.js").Setting} setting */
-function showChanges({ before, changes }) {
+function showChanges({ before, changes, selected }) {
   one("#difference").hidden = !before;
   one("#changes").replaceChildren(...prose(changes.join(" · ")));
   one("#changes").title = one("#changes").textContent;
-  const caveats = comparedSteps(false).flatMap(step => step.caveats ?? []);
+  const caveats = model.steps.slice(-1).flatMap(step => step.caveats ?? []);
   one("#caveats").replaceChildren(...caveats.length ? [fold(plural(caveats.length, "trade-off"), listOf(caveats))] : []);
-  one("#against").hidden = model.steps.length < 2;
+  one("#against").hidden = model.steps.length < 2 || Boolean(variantName(selected));
   showJudgement("verdict", "Not judged yet", make("p", { className: "soft" }, "After one run of each, a difference may be chance."));
 }
 

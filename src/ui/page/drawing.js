@@ -113,5 +113,5 @@ export function enableDrawing() {
   });
   const back = button("Undo", undo);
   changed.listen(() => back.isConnected && closeNotice());
-  pruned.listen(removed => notify("warn", ...prose(`Removed with it: ${[...new Set(removed)].join(", ")}. `), back));
+  pruned.listen(removed => notify("warn", ...prose(`What no longer applies was removed, too: ${[...new Set(removed)].join(", ")}. `), back));
 }

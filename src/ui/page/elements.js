@@ -69,14 +69,15 @@ const builtFrom = new WeakMap();
  * @param {HTMLElement} element
  * @param {unknown} source
  * @param {() => (Node | string)[]} build
+ * @param {boolean} [isOfPart] whether a lost focus goes to the list of parts; else it goes to the same position
  */
-export function rebuild(element, source, build) {
+export function rebuild(element, source, build, isOfPart = true) {
   const text = JSON.stringify(source);
   if (builtFrom.get(element) === text) return;
   builtFrom.set(element, text);
-  const hadFocus = element.contains(document.activeElement);
+  const focused = all("button, input, select", element).findIndex(each => each === document.activeElement);
   element.replaceChildren(...build());
-  if (hadFocus) one("#part").focus({ preventScroll: true });
+  if (focused >= 0) (isOfPart ? one("#part") : all("button, input", element)[focused])?.focus({ preventScroll: true });
 }
 
 /**

@@ -10,6 +10,11 @@ export class Topic {
     this.#listeners.push(listener);
   }
 
+  /** @returns {Promise<T>} */
+  next() {
+    return new Promise(resolve => this.listen(resolve));
+  }
+
   /** @param {T} value */
   send(value) {
     this.#listeners.forEach(listener => listener(value));

@@ -39,7 +39,7 @@ function fieldOf(control, onChange) {
   input.onchange = commit;
   input.onfocus = () => input instanceof HTMLInputElement && input.select();
   const box = make("div", { className: `field of-${kind}` }, input);
-  if (!["switch", "choice", "name"].includes(kind)) {
+  if (!["switch", "choice", "name", "text"].includes(kind)) {
     box.prepend(button("−", () => step(false), { ariaLabel: `lower ${label}`, tabIndex: -1 }));
     box.append(button("+", () => step(true), { ariaLabel: `raise ${label}`, tabIndex: -1 }));
     input.onkeydown = event => {
@@ -49,13 +49,15 @@ function fieldOf(control, onChange) {
     };
   }
   const guess = make("small", { className: "guess" });
+  const original = make("small", { className: "in-model" });
   return {
-    row: make("div", { className: "row" }, make("div", {}, make("label", { htmlFor: id }, label), guess), box),
+    row: make("div", { className: "row" }, make("div", {}, make("label", { htmlFor: id }, label), guess, original), box),
     /** @param {Control} now */
     show(now) {
       const isWaiting = isEditing() && now.id === control.id && now !== control;
       control = now;
       guess.textContent = now.assumed ? `assumed: ${now.assumed}` : "";
+      original.textContent = now.inModel === undefined ? "" : `model: ${valueInWords(kind, now.inModel)}`;
       if (isWaiting) return;
       if (checkbox) checkbox.checked = Boolean(now.value);
       else if (input.value !== now.value && (!isTyping || input !== document.activeElement)) input.value = now.value;
@@ -84,11 +86,24 @@ export function fieldsIn(element, onChange) {
 }
 
 /**
+ * @param {Control["kind"]} kind
+ * @param {string} value
+ */
+const valueInWords = (kind, value) => kind === "switch" ? (value ? "on" : "off") : value || "none";
+
+/**
  * `workers 8 → 16`.
  * @param {Control} control
  * @param {string} value
  */
-export function changeInWords({ label, kind, value: old }, value) {
-  const [from, to] = [old, value].map(each => kind === "switch" ? (each ? "on" : "off") : each || "none");
-  return `${label} ${from} → ${to}`;
-}
+export const changeInWords = ({ label, kind, value: old }, value) => `${label} ${valueInWords(kind, old)} → ${valueInWords(kind, value)}`;
+
+/**
+ * The controls of an option or a scenario, each with its value in the model where that is another.
+ * @param {Control[]} controls
+ * @param {Control[]} [ofModel]
+ */
+export const besideModel = (controls, ofModel) => controls.map(control => {
+  const inModel = ofModel?.find(({ label }) => label === control.label)?.value ?? "";
+  return ofModel && inModel !== control.value ? { ...control, inModel } : control;
+});

@@ -2,7 +2,7 @@
 import { make, one } from "../../report/media/html/assets/dom.js";
 import { button, closeNotice, download, explained, notify, notifyOf } from "./elements.js";
 import { pause, Topic } from "./events.js";
-import { changed, model } from "./session.js";
+import { changed, editsDone, model } from "./session.js";
 import { fileStem } from "./share.js";
 import { disk, start } from "./transport.js";
 
@@ -65,9 +65,16 @@ async function writeFile() {
   stored.send(undefined);
 }
 
-export const saveModel = () => model.isFile ? inTurn(writeFile) : askForName();
+/** Writes the value that is being typed into the text. */
+async function finishTyping() {
+  if (document.activeElement?.matches("#side [type=text]")) document.activeElement.dispatchEvent(new Event("change"));
+  await editsDone();
+}
 
-export function askForName() {
+export const saveModel = () => model.isFile ? finishTyping().then(() => inTurn(writeFile)) : askForName();
+
+export async function askForName() {
+  await finishTyping();
   nameField.value = `${fileStem()}.yaml`;
   one("[role=alert]", namingDialog).replaceChildren();
   namingDialog.showModal();

@@ -1,19 +1,22 @@
 // The first page: patterns to draw from, the shipped questions, and the models that were opened here.
 import { all, make, one } from "../../report/media/html/assets/dom.js";
 import { button, closeNotice, drawn, parsed, prose } from "./elements.js";
+import { trySuggestion } from "./entries.js";
 import { oneAtATime, unlessCancelled } from "./events.js";
-import { askAbout, modelOf, openModel, opened } from "./session.js";
+import { askAbout, listed, modelOf, openModel, opened } from "./session.js";
+import { entryOf } from "./subject.js";
 import { drawStrip } from "./timeline.js";
 import { start } from "./transport.js";
-import { chooseVariant } from "./variants.js";
 
 /** @typedef {import("./session.js").Model} Model */
+
+const MAX_CARD_BUTTONS = 6;
 
 /** @type {Model[]} The user's own: the file, drawings, imports, and what came by a link. */
 export const ownModels = [];
 /** @type {Model[]} */
 export const examples = start.gallery.map(example =>
-  ({ ...modelOf({ ...example, title: example.question }), story: example.story, variants: example.variants.map(variantOf) }));
+  ({ ...modelOf({ ...example, title: example.question }), story: example.story, suggestions: example.variants.map(suggestionOf) }));
 
 /** @type {Map<HTMLElement, Model>} */
 const exampleCards = new Map();
@@ -21,9 +24,9 @@ let picturing = new AbortController();
 
 /**
  * @param {string} text as `NAME: PATH=VALUE; PATH=VALUE`
- * @returns {Variant}
+ * @returns {Suggestion}
  */
-function variantOf(text) {
+function suggestionOf(text) {
   const [name, sets] = text.split(/: (.*)/);
   return { name, changes: sets.split("; ").map(set => set.split(/=(.*)/)).map(([id, value]) => ({ id, value })) };
 }
@@ -59,7 +62,7 @@ function cardOf(shown, ...picture) {
  * @param {Model} example
  */
 async function addToPicture(card, example) {
-  const picture = one(".topology", card), about = { ...example, text: example.saved }, { signal } = picturing;
+  const picture = one(".topology", card), about = { ...example, text: example.saved, selected: undefined }, { signal } = picturing;
   if (picture.hasChildNodes()) {
     const reply = await askAbout("view", {}, about, { signal }), strip = drawn("svg", { class: "strip", preserveAspectRatio: "none" });
     picture.append(strip);
@@ -70,11 +73,16 @@ async function addToPicture(card, example) {
   }
   const reply = await askAbout("outline", {}, about, { signal });
   picture.append(reply.error ? make("span") : one("svg", parsed(reply.result.diagram)));
-  const choices = [...reply.error ? [] : reply.result.scenarios, ...example.variants ?? []];
-  one(".buttons", card).replaceChildren(...choices.map(variant => button(variant.name, () => {
+  const own = (reply.error ? [] : reply.result.variants).map(variant => button(variant.name, () => {
+    example.selected = entryOf(variant);
     openCard(example);
-    chooseVariant(variant);
-  })));
+  }));
+  const suggested = (example.suggestions ?? []).map(suggestion => button(suggestion.name, async () => {
+    openCard(example);
+    await listed.next();
+    trySuggestion(suggestion);
+  }));
+  one(".buttons", card).replaceChildren(...[...own, ...suggested].slice(0, MAX_CARD_BUTTONS));
 }
 
 /** Draws the visible cards: first all diagrams, then the runs. */

@@ -16,7 +16,9 @@ const TO_P99 = { p99: 1, p95: 1.5, p90: 2, mean: 4.6, p50: 6.6 };
 
 /** @typedef {{path: string, file: File}} Dropped */
 
-/** @type {WeakMap<object, {dropped: Dropped[], notes: (Node | string)[]}>} The files and the notes of each imported model. */
+/** @typedef {{summary: string, notes: Results["import"]["notes"], agreement: string}} ImportNotes */
+
+/** @type {WeakMap<object, {dropped: Dropped[], alone: HTMLElement[], choice: HTMLElement[]}>} The files of each imported model, and controls that import them anew. */
 const imports = new WeakMap();
 
 /**
@@ -87,22 +89,24 @@ async function importFiles(added, earlier = [], namespaces = []) {
   const changes = objectivesOf(imported), edited = await askAbout("edit", { changes }, { name, text: imported.model, files: {} });
   const text = (edited.error ? imported.model : edited.result.text).replace(/: see --rate$/gm, "");
   const sources = Object.fromEntries(Object.entries(files).filter(([path]) => sourceNames(text).includes(path)));
-  const items = imported.notes.map(note => make("li", {}, make("b", {}, note.about), ": ", ...prose(note.text)));
   const wanted = make("input", { type: "text", value: namespaces.join(" ") });
   wanted.onchange = () => unlessCancelled(importFiles(dropped, [], wanted.value.match(/[^\s,]+/g) ?? []));
   const choice = namespaces.length || imported.notes.some(note => note.text.includes("--namespace")) ? [make("label", {}, "Namespaces ", wanted)] : [];
   const hasP99 = imported.check.agreement?.figures.some(({ metric }) => metric.includes(".latency.p99"));
-  const notes = [
-    `Imported ${what}${alone.length ? ", with those from before, as a new model" : ""}. Values that they do not give are marked as assumed. `,
-    edited.error || !changes.length ? "" : `The SLOs are proposed from what was recorded${hasP99 ? "" : "; the files have no p99, so that one is a guess"}. `,
-    ...alone,
-    ...items.length ? [fold(`${plural(items.length, "note")} on what was left out or guessed`, make("ul", {}, ...items), ...choice)] : [],
-    ...page?.trim() ? [fold("How well the imported model agrees with the files", make("pre", {}, ...prose(page)))] : [],
-  ];
-  const made = { ...modelOf({ name, text }), saved: "", sources };
-  imports.set(made, { dropped, notes });
+  const summary = `Imported ${what}${alone.length ? ", with those from before, as a new model" : ""}. Values that they do not give are marked as assumed. `
+    + (edited.error || !changes.length ? "" : `The SLOs are proposed from what was recorded${hasP99 ? "" : "; the files have no p99, so that one is a guess"}. `);
+  const made = { ...modelOf({ name, text }), saved: "", sources, importNotes: { summary, notes: imported.notes, agreement: page ?? "" } };
+  imports.set(made, { dropped, alone, choice });
   openOwn(made);
-  notify("good", ...notes);
+  showImportNotes();
+}
+
+function showImportNotes() {
+  const { summary = "", notes = [], agreement = "" } = model.importNotes ?? {}, { alone = [], choice = [] } = imports.get(model) ?? {};
+  const items = notes.map(note => make("li", {}, make("b", {}, note.about), ": ", ...prose(note.text)));
+  notify("good", summary, ...alone,
+    ...items.length ? [fold(`${plural(items.length, "note")} on what was left out or guessed`, make("ul", {}, ...items), ...choice)] : [],
+    ...agreement.trim() ? [fold("How well the imported model agrees with the files", make("pre", {}, ...prose(agreement)))] : []);
 }
 
 /**
@@ -142,8 +146,8 @@ const withPaths = files => [...files].map(file => ({ path: file.name, file }));
 
 export function enableImport() {
   const chooser = /** @type {HTMLInputElement} */ (one("#chooser"));
-  changed.listen(() => { one("#import-notes").hidden = !imports.has(model); });
-  one("#import-notes").onclick = () => notify("good", ...imports.get(model)?.notes ?? []);
+  changed.listen(() => { one("#import-notes").hidden = !model.importNotes; });
+  one("#import-notes").onclick = showImportNotes;
   one("#open").onclick = () => chooser.click();
   chooser.onchange = () => {
     const chosen = chooser.files ? withPaths(chooser.files) : [];

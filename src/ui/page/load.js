@@ -63,7 +63,11 @@ export function enableLoad() {
   loadField.onchange = writeTypedLoad;
   loadField.onfocus = () => loadField.select();
   loadSlider.max = String(LOAD_FACTORS.length - 1);
-  outlined.listen(({ outline }) => showLoad(outline.load));
+  outlined.listen(({ outline, base }) => {
+    showLoad(outline.load);
+    const inModel = base?.load && base.load.factor !== outline.load?.factor ? base.load.factor : undefined;
+    one("#load-row .in-model").textContent = inModel === undefined ? "" : `model: ${loadInWords(inModel)}`;
+  });
   loadSlider.onpointerdown = () => { isDragged = true; };
   loadSlider.onpointerup = loadSlider.onpointercancel = () => {
     isDragged = false;

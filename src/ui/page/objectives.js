@@ -1,7 +1,7 @@
 // The objectives of all workloads, and a proposal for a model that has none.
 import { all, one } from "../../report/media/html/assets/dom.js";
 import { button, notifyOf } from "./elements.js";
-import { changeInWords, fieldsIn } from "./field.js";
+import { besideModel, changeInWords, fieldsIn } from "./field.js";
 import { keyOfNode, select } from "./parts.js";
 import { PERCENTS, ROUND_NUMBERS } from "./quantity.js";
 import { viewed } from "./runs.js";
@@ -44,10 +44,10 @@ export function enableObjectives() {
     show();
   }));
   const show = () => { groups.forEach((showGroup, at) => showGroup(controls[at])); };
-  outlined.listen(({ outline }) => {
+  outlined.listen(({ outline, base }) => {
     const workloads = outline.nodes.filter(({ kind }) => kind === "workload");
     const own = workloads.filter(node => slosOf(node).some(({ value }) => value)).slice(0, MAX_OWN_SLOS);
-    controls = [outline.objectives, own.flatMap(slosOf)];
+    controls = [besideModel(outline.objectives, base?.objectives), besideModel(own.flatMap(slosOf), base?.nodes.flatMap(slosOf))];
     show();
     Object.assign(all("#objectives > :first-child .row").at(-1)?.dataset ?? {}, { name: "run duration", standsFor: "--set run.duration" });
     const others = workloads.length > 1 ? workloads.filter(node => !own.includes(node)) : [];

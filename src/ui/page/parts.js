@@ -2,6 +2,7 @@
 import { all } from "../../report/media/html/assets/dom.js";
 import { parsed } from "./elements.js";
 import { Topic } from "./events.js";
+import { besideModel } from "./field.js";
 import { viewed } from "./runs.js";
 import { opened, outlined } from "./session.js";
 
@@ -16,6 +17,7 @@ import { opened, outlined } from "./session.js";
  * @property {Control[]} [more]
  * @property {Action[]} [actions] add faults
  * @property {Change} [removal]
+ * @property {boolean} [isOwn] whether only the selected option or scenario has it
  * @property {number[]} [boxes] its own, or those at its ends, as positions in the outline
  * @property {string[]} [near] the keys of its calls, or of those along the same arrow
  */
@@ -84,6 +86,21 @@ const partsOf = outline => [
   ...outline.machines.map(machine => ({ ...machine, key: `node ${machine.name}`, kind: "node" })),
 ];
 
+/**
+ * A part of an option or a scenario, which shows where it differs from the model.
+ * @param {Part} part
+ * @param {Part[]} ofModel
+ * @returns {Part}
+ */
+function comparedPart(part, ofModel) {
+  // The position and the time of a fault may differ, and so may the policy of a call.
+  const identity = (/** @type {Part} */ { kind, name }) => `${kind} ${name.replace(/ at \S+$| \(.*\)$/, "")}`;
+  const alike = ofModel.filter(each => identity(each) === identity(part)), same = alike.find(({ key }) => key === part.key) ?? alike[0];
+  if (!same || part.kind === "fault" && same.key !== part.key && ofModel.every(({ key }) => key !== part.key)) return { ...part, isOwn: true };
+  const controls = [...same.controls, ...same.more ?? []];
+  return { ...part, controls: besideModel(part.controls, controls), more: part.more && besideModel(part.more, controls) };
+}
+
 /** @param {string | undefined} key */
 export function select(key, isByUser = true) {
   selectedKey = key;
@@ -100,8 +117,9 @@ export function enableParts() {
     parts = [];
     select(undefined, false);
   });
-  outlined.listen(({ outline }) => {
-    parts = partsOf(outline);
+  outlined.listen(({ outline, base }) => {
+    const ofModel = base && partsOf(base);
+    parts = partsOf(outline).map(part => ofModel ? comparedPart(part, ofModel) : part);
     select(selectedKey, false);
   });
   // Until the user chooses, the box with the trouble is shown, or else the service that is busiest at its peak.

@@ -61,7 +61,10 @@ interface Results {
 /** The result of a search; some say what to change. */
 interface Advised {
   patch?: string;
-  settings?: Record<string, string | number>;
+  /** Of a comparison, its settings. */
+  settings?: Record<string, string | number> | Judged[];
+  replications?: number;
+  by_scenario?: { scenarios: { name: string; settings: Judged[]; replications: number }[] };
   /** The same in the files that the model was imported from. */
   export?: { diff: string };
   /** What was tried where no number is enough. */
@@ -70,9 +73,13 @@ interface Advised {
   weaknesses?: { scenario: { name: string; yaml: string } | null }[];
 }
 
+interface Judged {
+  objectives?: { verdict: string } | null;
+}
+
 interface Cures {
   outcome: string;
-  cures: { change: string; result: string; is_enough: boolean; details: string[]; drawbacks: string[]; text: string | null }[];
+  cures: { change: string; result: string; is_enough: boolean; details: string[]; drawbacks: string[]; sets: [string, string][] }[];
   notes: string[];
 }
 
@@ -84,11 +91,26 @@ interface FileChange {
   new: string;
 }
 
+/** A decision, one of its options, or a scenario. */
+interface Entry {
+  decision?: string;
+  option?: string;
+  scenario?: string;
+}
+
+/** An option, or without a decision a scenario. */
 interface Variant {
   name: string;
+  decision: string | null;
+  frequency: string;
+  set: string[];
+  error: string | null;
+}
+
+/** What an example suggests to try. */
+interface Suggestion {
+  name: string;
   changes: Change[];
-  /** Of a scenario: whether it changes neither faults nor load. */
-  is_setting?: boolean;
 }
 
 type Action = Change & { label: string; stronger: string[] };
@@ -100,10 +122,12 @@ interface Change {
 
 interface Control extends Change {
   label: string;
-  kind: "count" | "duration" | "switch" | "choice" | "rate" | "share" | "name";
+  kind: "count" | "duration" | "switch" | "choice" | "rate" | "share" | "name" | "text";
   options: string[];
   optional: boolean;
   assumed: string | null;
+  /** Its value in the model, if the selected option or scenario has another. */
+  inModel?: string;
   line: number | null;
 }
 
@@ -128,7 +152,8 @@ interface Outline {
   objectives: Control[];
   has_objectives: boolean;
   machines: { name: string; line: number | null; instances: Record<string, number>; controls: Control[]; actions: Action[] }[];
-  scenarios: Variant[];
+  variants: Variant[];
+  decisions: { name: string; question: string; today: string; scenarios: string[] | null }[];
   load: { factor: number; rate: number | null } | null;
   faults: { id: string; label: string; line: number | null; controls: Control[] }[];
 }

@@ -13,6 +13,7 @@ export const PERCENTS = [1, 2, 5, 10, 20, 30, 40, 50, 60, 70, 80, 90, 95, 98, 99
  * @param {string} old
  */
 export function normalized(kind, typed, old) {
+  if (kind === "text") return typed.trim();
   if (kind === "name") return typed.trim().replace(/\s+/g, "-");
   const value = typed.trim().replace(/(?<=\d)\s+(?=[a-zµ%/×])/g, "").replace("µs", "us").replace("×", "x").replace(/(?<=\d)min$/, "m");
   if (!/^[\d.]+$/.test(value)) return value;

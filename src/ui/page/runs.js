@@ -1,11 +1,11 @@
 // Runs the model after each change: one replication at once, then more of it and of the setting before.
 import { oneAtATime, pause, Topic, unlessCancelled } from "./events.js";
-import { keyOfSubject, scenarioSets } from "./scenario.js";
 import { askAbout, changed, changesOf, model, opened, outlined } from "./session.js";
+import { entryInWords, keyOfSubject, setsOf, variantName } from "./subject.js";
 
 /**
  * What is run, and what it is compared with.
- * @typedef {{text: string, scenario: string | undefined}} Side
+ * @typedef {{text: string, selected: Entry | undefined}} Side
  * @typedef {Side & {name: string, files: Files, outline: Outline, before?: Side, changes: string[]}} Setting
  */
 
@@ -27,13 +27,13 @@ export const runFailed = new Topic();
 /** @type {Topic<{replications: number, fraction: number} | null>} What is being run, if anything. */
 export const working = new Topic();
 
-/** @type {Map<string, Pick<View, "snapshot" | "timeline">>} The curves of recent runs, by their replications, text and scenario. */
+/** @type {Map<string, Pick<View, "snapshot" | "timeline">>} The curves of recent runs, by their replications, text and selection. */
 const snapshots = new Map();
 /** @type {Setting | undefined} */
 let wanted;
 let firstRun = new AbortController(), laterRuns = new AbortController();
 let urgentWork = Promise.resolve();
-let runMs = 0, shownReplications = 0, isTyped = false, isAgainstOpened = false, isScenarioNew = false;
+let runMs = 0, shownReplications = 0, isTyped = false, isAgainstOpened = false;
 
 /**
  * @param {Setting} setting
@@ -94,7 +94,7 @@ async function showDifference(setting, replications, signal) {
   const { name, files, text, before } = setting;
   if (!before) return;
   const { about, second } = beforeAndNow({ name, files, text }, before);
-  const request = { settings: [{ name: "now", file: second, set: await scenarioSets(setting) }], replications, as_assumed: true, correction: "bonferroni", pairs_only: true };
+  const request = { settings: [{ name: "now", file: second, set: await setsOf(setting) }], replications, as_assumed: true, correction: "bonferroni", pairs_only: true };
   const reply = await askAbout("compare", request, about, { ...reporting(replications, signal), render: ["report"] });
   signal.throwIfAborted();
   compared.send(reply.error ? reply : { report: reply.report ?? "", replications });
@@ -105,7 +105,7 @@ async function showDifference(setting, replications, signal) {
  * @param {{name: string, files: Files, text: string}} now
  * @param {Side} before
  */
-export function beforeAndNow({ name, files, text }, before) {
+function beforeAndNow({ name, files, text }, before) {
   const [first, second] = ["before.yaml", "now.yaml"].map(file => name.replace(/[^/\\]*$/, file));
   return { about: { name: first, ...before, files: { ...files, [second]: text } }, second };
 }
@@ -153,7 +153,9 @@ const runWanted = oneAtATime(async () => {
  * @returns {import("./session.js").Step[]}
  */
 export function comparedSteps(isWhole) {
-  const { steps, outside, text } = model;
+  const { outside, text } = model;
+  // Edits within options and scenarios leave the model as it is.
+  const steps = model.steps.filter(step => !step.isOfVariant);
   if (outside?.after === text) return [{ text: outside.before, change: "edited in another program" }];
   if (isAgainstOpened) return steps;
   if (!isWhole) return steps.slice(-1).filter(step => step.kind !== "plain" && step.kind !== "shape");
@@ -164,11 +166,11 @@ export function comparedSteps(isWhole) {
 
 /** @param {{text: string, outline: Outline}} current */
 function runSetting({ text, outline }) {
-  const { name, files, scenario } = model, steps = comparedSteps(false);
-  // A scenario that was just selected is compared with the base model. After an edit, both sides have it.
-  const before = isScenarioNew ? { text, scenario: undefined } : { text: steps[0]?.text ?? text, scenario };
-  const changes = isScenarioNew && scenario ? [scenario] : changesOf(steps);
-  wanted = { name, files, text, scenario, outline, changes, before: keyOfSubject(before) === keyOfSubject({ text, scenario }) ? undefined : before };
+  const { name, files, selected } = model, steps = comparedSteps(false), isVariant = Boolean(variantName(selected));
+  // An option or a scenario is compared with the model, and the model with an earlier text.
+  const before = isVariant || steps.length ? { text: isVariant ? text : steps[0].text, selected: undefined } : undefined;
+  const changes = isVariant ? [`The model → ${entryInWords(selected)}`] : changesOf(steps);
+  wanted = { name, files, text, selected, outline, changes, before: !isVariant && before?.text === text ? undefined : before };
   runWanted();
 }
 
@@ -194,7 +196,6 @@ export function runMore() {
 /** @param {boolean} isOpened whether to compare with the model as it was opened, and not with the last setting */
 export function compareWithOpened(isOpened) {
   isAgainstOpened = isOpened;
-  isScenarioNew = false;
   stopRuns();
   if (wanted) runSetting(wanted);
 }
@@ -209,9 +210,8 @@ export function enableRuns() {
     isTyped = gesture === "typing";
     shownReplications = 0;
     laterRuns.abort();
-    isScenarioNew = gesture === "scenario";
-    if (isScenarioNew) wanted = undefined;
-    if (isScenarioNew || runMs > QUICK_MS) firstRun.abort();
+    if (gesture === "selection") wanted = undefined;
+    if (gesture === "selection" || runMs > QUICK_MS) firstRun.abort();
   });
   outlined.listen(runSetting);
 }

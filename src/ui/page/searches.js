@@ -3,14 +3,15 @@ import { enableCharts } from "../../report/media/html/assets/charts.js";
 import { all, make, one } from "../../report/media/html/assets/dom.js";
 import { formatted } from "../../report/media/html/assets/figures.js";
 import { enableTables } from "../../report/media/html/assets/tables.js";
-import { enableChoices, tableQuestion } from "./choices.js";
 import { remarkOnSearch } from "./diagnosis.js";
 import { button, download, explained, notifyOf, parsed, prose } from "./elements.js";
+import { addEntry } from "./entries.js";
 import { unlessCancelled } from "./events.js";
 import { select } from "./parts.js";
-import { keyOfSubject } from "./scenario.js";
-import { askAbout, changed, editModel, model, opened, selectScenario } from "./session.js";
+import { recordButtons, recordRequest } from "./record.js";
+import { askAbout, changed, editModel, homeOfFixes, listed, model, opened } from "./session.js";
 import { fileStem } from "./share.js";
+import { keyOfSubject, variantName } from "./subject.js";
 
 /** @typedef {"capacity" | "size" | "weakest" | "stability" | "review" | "compare"} SearchName */
 
@@ -46,13 +47,22 @@ function requestOf(panel) {
     [name, type === "checkbox" ? checked : "number" in dataset ? Number(value) : value.replaceAll(" ", "")]));
 }
 
-/** @param {SearchName} name */
-async function search(name) {
+/**
+ * The record is about a decision, whichever of its options is selected.
+ * @param {SearchName} name
+ */
+const keyOfSearch = name => name === "compare" ? JSON.stringify([recordRequest(), model.text]) : keyOfSubject(model);
+
+/**
+ * @param {SearchName} name
+ * @param {object} [more] keys of its request
+ */
+async function search(name, more) {
   askedSearches.get(name)?.stop.abort();
-  const panel = one(`#${name}`), output = one(".output", panel), key = keyOfSubject(model), stop = new AbortController();
-  const question = name === "compare" ? tableQuestion() : { about: { ...model }, request: requestOf(panel) };
+  const panel = one(`#${name}`), output = one(".output", panel), key = keyOfSearch(name), stop = new AbortController();
+  const [request, about] = name === "compare" ? [recordRequest(), { ...model, selected: undefined }] : [requestOf(panel), { ...model }];
   askedSearches.delete(name);
-  if (!question) return output.replaceChildren(make("p", {}, "Tick a setting or a scenario, or keep your edits as one."));
+  if (!request) return output.replaceChildren(make("p", {}, "There is nothing to compare yet. Click “New option” above the diagram, and change something."));
   askedSearches.set(name, { key, stop });
   const bar = make("progress", { ariaLabel: "Progress of the search" }), state = make("span", {}, "Searching");
   const cancel = button("Cancel", () => {
@@ -70,7 +80,7 @@ async function search(name) {
     state.textContent = `Searching for ${Math.round((performance.now() - began) / 1000)} s`;
   };
   const render = name === "compare" ? ["report", "markdown"] : ["report"];
-  const reply = await askAbout(name, question.request, question.about, { signal: stop.signal, onProgress, render });
+  const reply = await askAbout(name, { ...request, ...more }, about, { signal: stop.signal, onProgress, render });
   stop.signal.throwIfAborted();
   if (reply.error) return output.replaceChildren(...reply.error.diagnostics.map(reason => make("p", { className: "note" }, explained(reason))));
   askedSearches.set(name, { key, stop, result: reply.result });
@@ -78,27 +88,27 @@ async function search(name) {
   if (!panel.hidden) showTab(name);
 }
 
-/** @param {SearchName} name */
-const startSearch = name => unlessCancelled(search(name));
+/** @type {(name: SearchName, more?: object) => Promise<void>} */
+const startSearch = (name, more) => unlessCancelled(search(name, more));
 
 /**
- * Buttons that write what a search has found into the model: its advice, or the faults of a weakness.
+ * Buttons that write what a search has found into the model: its advice, or a weakness as a scenario.
  * @param {SearchName} name
  * @param {Advised} result
  */
 function offersOf(name, result) {
-  /** @type {(label: string, inWords: string, values: [string, unknown][]) => HTMLElement} */
-  const offer = (label, inWords, values) => button(label, async () => {
-    if (name === "weakest") selectScenario(undefined);
-    const failure = await editModel(values.map(([id, value]) => ({ id, value: String(value) })), inWords, name === "weakest" ? { kind: "condition" } : {});
+  if (name === "compare") return recordButtons(result, replications => startSearch(name, { replications }), () => showTab("result"));
+  const changesOf = (/** @type {[string, unknown][]} */ values) => values.map(([id, value]) => ({ id, value: String(value) }));
+  const apply = async (/** @type {object} */ settings) => {
+    const failure = await editModel(changesOf(Object.entries(settings)), `as ${name} advises`, { within: homeOfFixes() });
     if (failure) notifyOf("This cannot be written into the text.", failure);
-  });
+  };
   const { patch, settings, export: files } = result.remedy ?? result;
   const diff = files?.diff ? [button("Download the diff of your files", () => download("files.patch", files.diff))] : [];
-  if (patch && settings) return [offer("Apply to the model", `as ${name} advises`, Object.entries(settings)), ...diff];
+  if (patch && settings) return [button(`Apply to the ${homeOfFixes() ? "option" : "model"}`, () => apply(settings)), ...diff];
   return (result.weaknesses ?? []).flatMap(({ scenario }) => scenario ?? []).slice(0, MAX_WEAKNESSES).map(({ name, yaml }) =>
     // A scenario has a line for each path that it sets, and then one for its faults.
-    offer(`Watch ${name}`, name, [...yaml.matchAll(/^ *([\w.]+): (.+)$/gm)].map(([, path, value]) => [path, value])));
+    button(`Watch ${name}`, () => addEntry("scenario", name, changesOf([...yaml.matchAll(/^ *([\w.]+): (.+)$/gm)].map(([, path, value]) => [path, value])))));
 }
 
 /**
@@ -115,21 +125,26 @@ function showReport(name, result, report, markdown) {
   const sections = all("main > section", page);
   sections.forEach(section => section.removeAttribute("id"));
   output.replaceChildren(...all("header.top > :not(h1)", page), choices, ...sections);
+  if (name === "compare") output.querySelector(".verdict")?.after(choices);
   enableTables(output);
   enableCharts(output, data);
 }
 
+/** @param {SearchName} name */
+function openSearch(name) {
+  showTab(name);
+  if (askedSearches.get(name)?.key !== keyOfSearch(name)) startSearch(name);
+}
+
 export function enableSearches() {
-  enableChoices();
   one("[data-tab=result]").onclick = () => showTab("result");
   for (const panel of all(".search")) {
     const name = /** @type {SearchName} */ (panel.id);
-    one(`[data-tab=${name}]`).onclick = () => {
-      showTab(name);
-      if (askedSearches.get(name)?.key !== keyOfSubject(model)) startSearch(name);
-    };
-    one(".options", panel).onchange = () => startSearch(name);
+    one(`[data-tab=${name}]`).onclick = () => openSearch(name);
+    if (name !== "compare") one(".options", panel).onchange = () => startSearch(name);
   }
+  // A decision that is selected shows its record.
+  listed.listen(() => model.selected && !variantName(model.selected) && openSearch("compare"));
   opened.listen(() => askedSearches.forEach(asked => { delete asked.result; }));
   // A finished search is kept, as Undo may lead back to its text.
   changed.listen(() => {
@@ -138,6 +153,6 @@ export function enableSearches() {
       askedSearches.delete(name);
       stop.abort();
     }
-    showTab("result");
+    if (!model.selected || variantName(model.selected)) showTab("result");
   });
 }

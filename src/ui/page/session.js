@@ -1,6 +1,6 @@
-// The open model. Its text and the selected scenario are the whole state: controls change the text, and everything else follows.
+// The open model. Controls change its text, and everything else follows that text and the entry of it that is selected.
 import { oneAtATime, Topic } from "./events.js";
-import { baseOutline, editsInScenario, keyOfSubject, scenarioSets } from "./scenario.js";
+import { baseOutline, keyOfSubject, setsOf, variantIn, variantName } from "./subject.js";
 import { ask } from "./transport.js";
 
 /**
@@ -12,19 +12,20 @@ import { ask } from "./transport.js";
  * @property {string} saved the text that the user has elsewhere
  * @property {Step[]} steps earlier texts
  * @property {Step[]} undone later ones, the next one last
- * @property {string} [scenario] the name of the selected one
+ * @property {Entry} [selected]
  * @property {boolean} [isFile] whether the server has its file
  * @property {{before: string, after: string}} [outside] the last change by another program
  * @property {Message["files"]} [sources] the configuration that it was imported from
  * @property {string[]} [story]
- * @property {Variant[]} [variants]
+ * @property {Suggestion[]} [suggestions]
+ * @property {import("./importer.js").ImportNotes} [importNotes]
  */
 /**
  * A text, and what was done to it. A `condition`, such as a fault or the load, is what settings are tried under; so is a
  * new `shape`, which is not compared with the old one. What is `plain`, such as a name or an objective, changes no figure.
- * @typedef {{text: string, change: string, kind?: "condition" | "shape" | "plain", gesture?: string, caveats?: string[]}} Step
+ * @typedef {{text: string, change: string, kind?: "condition" | "shape" | "plain", gesture?: string, caveats?: string[], selected?: Entry, isOfVariant?: boolean}} Step
  */
-/** @typedef {Omit<Step, "text" | "change">} Manner */
+/** @typedef {Omit<Step, "text" | "change" | "selected"> & {select?: Entry | null}} Manner With what is selected afterwards; `null` is the model. */
 /** @typedef {import("./transport.js").AskOptions} AskOptions */
 
 /**
@@ -37,9 +38,11 @@ export let model = modelOf({ name: "model.yaml", text: "" });
 
 /** Another model is shown. */
 export const opened = new Topic();
-/** @type {Topic<string | undefined>} The text or the scenario is new; by which gesture, if it is one. */
+/** @type {Topic<string | undefined>} The text or the selection is new; by which gesture, if it is one. */
 export const changed = new Topic();
-/** @type {Topic<{text: string, outline: Outline}>} */
+/** @type {Topic<Outline>} That of the unchanged model, which lists its entries. */
+export const listed = new Topic();
+/** @type {Topic<{text: string, outline: Outline, base?: Outline}>} `base` is that of the model, if an option or a scenario is selected. */
 export const outlined = new Topic();
 /** @type {Topic<Failure>} The text cannot be run. */
 export const refused = new Topic();
@@ -53,17 +56,17 @@ let edits = Promise.resolve();
 let waitingEdits = 0;
 
 /**
- * Asks the engine about a text of a model, in its scenario.
+ * Asks the engine about a text of a model, with the changes of what is selected.
  * @template {keyof Results} Name
  * @param {Name} name
  * @param {object} request
- * @param {import("./scenario.js").Subject} about
+ * @param {import("./subject.js").Subject} about
  * @param {AskOptions & {render?: string[]}} [options]
  * @returns {Promise<{result: Results[Name], report?: string, markdown?: string, error?: undefined} | {error: Failure}>}
  */
 export async function askAbout(name, request, about, { render, ...options } = {}) {
   const files = { ...about.files, [about.name]: about.text };
-  const set = about.scenario && !["edit", "complete", "export"].includes(name) ? await scenarioSets({ ...about }) : [];
+  const set = ["edit", "complete", "export"].includes(name) ? [] : await setsOf({ ...about });
   const { answer, report, markdown, error } = await ask({ request: { [name]: request }, main: about.name, files, set, render }, options);
   return error ? { error } : { result: /** @type {Results[Name]} */ (answer?.result[name]), report, markdown };
 }
@@ -71,32 +74,37 @@ export async function askAbout(name, request, about, { render, ...options } = {}
 /**
  * The text of a model after some edits.
  * @param {Change[]} changes
- * @param {import("./scenario.js").Subject} about
+ * @param {import("./subject.js").Subject} about
  * @param {AskOptions} [options]
  */
-export async function askToEdit(changes, about, options) {
-  const request = await editsInScenario(changes, about);
-  return request.error ? { error: request.error } : askAbout("edit", request, about, options);
-}
+export const askToEdit = (changes, about, options) => askAbout("edit", { changes, within: about.selected }, about, options);
 
 const readOutline = oneAtATime(async () => {
-  const asked = model, about = { ...model };
-  const reply = await askAbout("outline", {}, about), base = about.scenario ? await baseOutline(about) : undefined;
+  const asked = model, about = { ...model }, { selected } = about;
+  const reply = await askAbout("outline", {}, about), base = variantName(selected) ? await baseOutline(about) : reply.error ? undefined : reply.result;
   if (asked !== model || keyOfSubject(about) !== keyOfSubject(model)) return;
-  if (base && !base.scenarios.some(({ name }) => name === about.scenario)) return selectScenario(undefined);
-  isRefused = Boolean(reply.error);
+  const variant = variantIn(base, selected), isDecision = !variantName(selected) && base?.decisions.some(({ name }) => name === selected?.decision);
+  if (base && selected && !variant && !isDecision) return void selectEntry(undefined);
+  isRefused = !base;
+  if (base) listed.send(base);
   if (reply.error) refused.send(reply.error);
-  else outlined.send({ text: about.text, outline: { ...reply.result, ...base && { scenarios: base.scenarios, warnings: base.warnings } } });
+  else if (variant?.error) refused.send({ kind: "model", diagnostics: [{ message: variant.error }] });
+  else outlined.send({ text: about.text, outline: { ...reply.result, warnings: base?.warnings ?? [] }, base: variant && base });
 });
 changed.listen(readOutline);
 
-/** @param {string | undefined} name */
-export function selectScenario(name) {
-  if (name === model.scenario) return;
-  model.scenario = name;
+/**
+ * Edits that were asked for earlier still go to what was selected then.
+ * @param {Entry | undefined} entry
+ */
+export const selectEntry = entry => edits = edits.then(() => {
+  model.selected = entry;
   endGesture();
-  changed.send("scenario");
-}
+  changed.send("selection");
+});
+
+/** Waits for the edits that have been asked for. */
+export const editsDone = () => edits;
 
 /** @param {Model} next */
 export function openModel(next) {
@@ -112,15 +120,15 @@ export function openModel(next) {
  * @param {string} change in words
  * @param {Manner} [manner]
  */
-export function setText(text, change, { gesture, ...manner } = {}) {
+export function setText(text, change, { gesture, select = model.selected, ...manner } = {}) {
   if (text === model.text) return;
   const last = model.steps.at(-1);
   // A text with mistakes is no setting to compare with, or to go back to.
   if (last && (isRefused || (gesture && gesture === openGesture))) last.change = change;
-  else if (!isRefused) model.steps.push({ text: model.text, change, gesture, ...manner });
+  else if (!isRefused) model.steps.push({ text: model.text, selected: model.selected, change, gesture, ...manner });
   model.undone = [];
   openGesture = gesture;
-  model.text = text;
+  Object.assign(model, { text, selected: select ?? undefined });
   changed.send(gesture);
 }
 
@@ -135,8 +143,8 @@ export function endGesture() {
 function travel(from, to) {
   const step = from.pop();
   if (!step) return;
-  to.push({ ...step, text: model.text });
-  model.text = step.text;
+  to.push({ ...step, text: model.text, selected: model.selected });
+  Object.assign(model, { text: step.text, selected: step.selected });
   isRefused = false;
   endGesture();
   changed.send(undefined);
@@ -159,27 +167,31 @@ export function changesOf(steps) {
   return [...values].flatMap(([what, [from, to]]) => !from ? what : from === to ? [] : `${what} ${from} → ${to}`);
 }
 
+/** Where a fix or an advice goes: into the selected option, or else into the model, but never into a scenario. */
+export const homeOfFixes = () => model.selected?.option ? model.selected : null;
+
 export const isEditing = () => waitingEdits > 0;
 
 /**
  * Has the engine write changes into the text, after those that were asked for earlier.
  * @param {Change[]} changes
  * @param {string} inWords
- * @param {Manner} [manner]
+ * @param {Manner & {within?: Entry | null}} [manner] `within` gets the changes; by default what is selected, and with `null` the model
  * @returns {Promise<Failure | undefined>} why the text stays as it is
  */
-export function editModel(changes, inWords, manner) {
+export function editModel(changes, inWords, { within, ...manner } = {}) {
   const asked = model;
   waitingEdits++;
   const edit = edits.then(async () => {
+    const selected = within === undefined ? asked.selected : within ?? undefined;
     let text, reply;
     // The user may type meanwhile.
     do {
       text = asked.text;
-      reply = await askToEdit(changes, { ...asked });
+      reply = await askToEdit(changes, { ...asked, selected });
     } while (text !== asked.text);
     waitingEdits--;
-    if (!reply.error && asked === model) setText(reply.result.text, inWords, manner);
+    if (!reply.error && asked === model) setText(reply.result.text, inWords, { ...manner, isOfVariant: Boolean(variantName(selected)) });
     if (!reply.error && reply.result.removed.length) pruned.send(reply.result.removed);
     return reply.error;
   });

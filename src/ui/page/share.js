@@ -3,8 +3,8 @@ import { make, one } from "../../report/media/html/assets/dom.js";
 import { button, download, listOf, notify, notifyOf, prose } from "./elements.js";
 import { pngFile, svgFile } from "./picture.js";
 import { comparedSteps } from "./runs.js";
-import { scenarioChanges, scenarioSets } from "./scenario.js";
 import { askAbout, changesOf, model, modelOf } from "./session.js";
+import { entryInWords, variantName } from "./subject.js";
 import { exportPage, start, toLink } from "./transport.js";
 import { diagramSvg } from "./zoom.js";
 
@@ -12,8 +12,8 @@ import { diagramSvg } from "./zoom.js";
 const HISTORY_FILE = "as-opened.txt";
 /** The caveats of those changes, one per line. */
 const CAVEATS_FILE = "as-opened.caveats";
-/** The name of the selected scenario. */
-const SCENARIO_FILE = "as-opened.scenario";
+/** What is selected, as JSON. */
+const SELECTION_FILE = "as-opened.selection";
 
 /** The name of the model's file, without folder and ending. */
 export const fileStem = () => model.name.replace(/^.*[/\\]|\.[^.]*$/g, "") || "model";
@@ -29,44 +29,43 @@ export const sourceNames = text => [...text.matchAll(/^# {3}(?:file|found|part) 
  * @returns {Promise<import("./transport.js").Packed | {error: Failure}>}
  */
 async function packed() {
-  const { name, text, title, scenario } = model, steps = comparedSteps(true);
+  const { name, text, title, selected } = model, steps = comparedSteps(true);
   const tables = Object.keys(model.files).length ? await askAbout("tables", { before: steps[0]?.text }, { name, text, files: model.files }) : undefined;
   if (tables?.error) return { error: tables.error };
-  const files = { ...tables?.result.files, ...scenario && { [SCENARIO_FILE]: scenario } };
+  const files = { ...tables?.result.files, ...selected && { [SELECTION_FILE]: JSON.stringify(selected) } };
   if (!steps.length) return { name, text, title, files };
   const changes = changesOf(steps).join(" · "), caveats = steps.flatMap(step => step.caveats ?? []).join("\n");
   return { name, text, title, files: { ...files, [HISTORY_FILE]: `${changes}\n${steps[0].text}`, ...caveats && { [CAVEATS_FILE]: caveats } } };
 }
 
+/**
+ * @param {string} [json] which anyone may have written
+ * @returns {Entry | undefined}
+ */
+function entryFrom(json = "") {
+  try {
+    return JSON.parse(json) ?? undefined;
+  } catch {
+    return undefined;
+  }
+}
+
 /** @param {Parameters<typeof modelOf>[0]} source */
 export function unpacked(source) {
-  const { [HISTORY_FILE]: earlier = "", [CAVEATS_FILE]: caveats, [SCENARIO_FILE]: scenario, ...files } = source.files ?? {};
+  const { [HISTORY_FILE]: earlier = "", [CAVEATS_FILE]: caveats, [SELECTION_FILE]: selection, ...files } = source.files ?? {};
   const [change, ...lines] = earlier.split("\n");
-  return { ...modelOf({ ...source, files }), scenario, steps: lines.length ? [{ text: lines.join("\n"), change, caveats: caveats?.split("\n") }] : [] };
+  return { ...modelOf({ ...source, files }), selected: entryFrom(selection), steps: lines.length ? [{ text: lines.join("\n"), change, caveats: caveats?.split("\n") }] : [] };
 }
 
 const exported = () => askAbout("export", {}, { ...model, files: { ...model.files, ...model.sources } });
 
-/** What the before/after report is about: the edits, or else the scenario. */
-function proofChanges() {
-  const edits = changesOf(comparedSteps(true));
-  return model.scenario ? [...edits, `${edits.length ? "both in " : ""}the scenario \`${model.scenario}\``] : edits;
-}
-
-/** The two sides of that report. Where they differ in their scenario, it is written into copies of their texts. */
-async function proofSides() {
-  const [first] = comparedSteps(true), now = { ...model }, earlier = first ? { ...now, text: first.text } : { ...now, scenario: undefined };
-  if (String(await scenarioSets(earlier)) === String(await scenarioSets(now))) return { before: earlier.text, about: now };
-  const [before, after] = await Promise.all([earlier, now].map(async side => askAbout("edit", { changes: await scenarioChanges(side) }, side)));
-  if (before.error) return { error: before.error };
-  return after.error ? { error: after.error } : { before: before.result.text, about: { ...now, text: after.result.text, scenario: undefined } };
-}
+/** What the before/after report is about: the selected option or scenario, or else the edits of the model. */
+const proofChanges = () => variantName(model.selected) ? [entryInWords(model.selected)] : changesOf(comparedSteps(true));
 
 async function shareProof() {
-  const name = `${fileStem()}-proof.html`, steps = comparedSteps(true), bar = make("progress");
+  const name = `${fileStem()}-proof.html`, steps = variantName(model.selected) ? [] : comparedSteps(true), bar = make("progress");
   const replications = Math.max(8, Number(one("#result").dataset.replications ?? 0)), changes = proofChanges();
-  const { before, about, error } = await proofSides();
-  if (error) return notifyOf("The before/after report cannot be made.", error);
+  const about = { ...model }, before = steps[0]?.text ?? about.text;
   const caveats = steps.flatMap(step => step.caveats ?? []).map(words => `The search for this fix also found: ${words}`);
   notify("warn", "Running the model before and after the change… ", bar);
   const files = await exported();

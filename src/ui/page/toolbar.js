@@ -23,7 +23,10 @@ export function enableToolbar() {
   one("#save-as").onclick = askForName;
   // While one types in a field, it has its own undo.
   let isTyping = false;
-  addEventListener("input", () => { isTyping = true; });
+  addEventListener("input", ({ target }) => {
+    isTyping = true;
+    if (target instanceof Element && target.matches("#side [type=text]")) Object.assign(one("#save"), { disabled: false, textContent: "Save" });
+  });
   for (const end of ["change", "focusout"]) addEventListener(end, () => { isTyping = false; });
   addEventListener("keydown", event => {
     if (!event.ctrlKey && !event.metaKey || one("#workspace").hidden) return;

@@ -49,7 +49,7 @@ impl Draft<'_> {
             "connect" => place().and_then(|_| self.connect(loaded, path, value)),
             "disconnect" | "remove" => {
                 // The model must be valid first, since `prune` removes every entry with an error.
-                self.check()?;
+                self.check_model()?;
                 place()?;
                 self.write(&|document| match verb {
                     "remove" => document.remove(path),

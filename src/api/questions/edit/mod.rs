@@ -2,14 +2,14 @@
 
 mod cache;
 mod drawing;
-mod keep;
+mod entries;
 mod layout;
 mod policy;
 mod rate_limit;
 mod references;
 mod time;
 
-pub(super) use layout::unfolded;
+pub use entries::Entry;
 pub(super) use model::Document;
 pub(super) use policy::{Policies, Setting};
 pub(super) use rate_limit::{RATE_LIMIT, rate_of};
@@ -17,8 +17,8 @@ pub(super) use time::own_time;
 
 use crate::request::request;
 use crate::{Answer, Error, Job, Project, Question, Render, Set, Style};
-use keep::KeptEdits;
-use model::{Template, WrittenValue};
+use layout::unfolded;
+use model::{Template, VariantName, WrittenValue};
 use references::Draft;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -31,8 +31,8 @@ request! {
     EditRequest {
         /// In order.
         changes: Vec<Change>,
-        /// First adds a scenario that leads from the model to an edited text of it.
-        keep: Option<KeptEdits>,
+        /// The scenario or the option that gets the changes. Without one the model gets them, and all of those follow it.
+        within: Option<Entry>,
     }
 }
 
@@ -42,7 +42,7 @@ request! {
 #[non_exhaustive]
 pub struct Change {
     /// A path of the model, or an id from its outline. Or `add`, `connect`, `disconnect`, `rename` or `remove`, a space, and a
-    /// part such as `services.web`.
+    /// part such as `services.web`. `set PATH` does what `--set` does, and `entry VERB` concerns the entry of `within` itself.
     pub id: String,
     /// As YAML; an empty text removes the value.
     pub value: String,
@@ -54,7 +54,7 @@ pub struct Change {
 pub struct EditedModel {
     /// Its text.
     pub text: String,
-    /// What had to go with a part that was removed.
+    /// What had to go with a part, a step or a layer that was removed.
     pub removed: Vec<String>,
 }
 
@@ -63,6 +63,12 @@ impl Change {
     pub fn new(id: impl Into<String>, value: impl Into<String>) -> Self {
         let (id, value) = (id.into(), value.into());
         Self { id, value }
+    }
+
+    fn verb_and_part(&self) -> Option<(&str, &str)> {
+        self.id
+            .split_once(' ')
+            .filter(|(verb, _)| !verb.contains('.'))
     }
 
     /// Anything else could change more than its place.
@@ -108,37 +114,96 @@ impl Question for EditRequest {
     type Result = EditedModel;
 
     fn prepare(self, project: &Project) -> Result<Job<EditedModel>, Error> {
-        let mut draft = Draft::of(project)?;
+        let mut draft = Draft::new(project, project.text(&project.file)?);
         let original = draft.text.clone();
-        if let Some(kept) = &self.keep {
-            kept.write(project, &mut draft)?;
-        }
+        let variant = self.within.as_ref().and_then(Entry::variant);
         for change in &self.changes {
-            let template = draft.template()?;
-            let document =
-                Document::new(draft.text.clone()).filter(|_| change.is_one_value(project));
-            let document = document.ok_or_else(|| change.refusal(&template))?;
-            match change
-                .id
-                .split_once(' ')
-                .filter(|(verb, _)| !verb.contains('.'))
-            {
-                Some((RATE_LIMIT, path)) => draft.write(&|document| {
-                    rate_limit::with_rate(document, path, change.value.trim())
-                })?,
-                Some((verb, part)) => draft.draw(verb, part, change.value.trim())?,
-                None => {
-                    let written = change.write(document);
-                    draft.text = written
-                        .ok_or_else(|| change.refusal(&template))?
-                        .into_text();
+            match (change.id.strip_prefix("entry "), &self.within, &variant) {
+                (Some(verb), Some(entry), _) => {
+                    draft.change_entry(entry, verb, change.value.trim())?
                 }
+                (_, _, Some(variant)) => draft.change_variant(variant, change)?,
+                _ => draft.change_model(change)?,
             }
         }
-        draft.template()?.loaded(&project.sets)?;
+        let template = draft.template()?;
+        let loaded = template.loaded(&project.sets)?;
+        if self.changes.iter().any(|it| !it.id.starts_with("entry ")) {
+            let all = draft
+                .document()?
+                .variant_names()
+                .into_iter()
+                .zip(template.each_scenario(&loaded));
+            for (_, changed) in all.filter(|(name, _)| variant.as_ref() == Some(name)) {
+                template.loaded(&changed?.sets)?;
+            }
+        }
         let (text, removed) = (unfolded(&original, &draft.text), draft.removed);
         let work = |_: &_| Ok(Answer::plain(EditedModel { text, removed }));
         Ok(Job::unsaved(Vec::new(), work))
+    }
+}
+
+impl Draft<'_> {
+    fn change(&mut self, change: &Change) -> Result<(), Error> {
+        let (template, value) = (self.template()?, change.value.trim());
+        if !change.is_one_value(self.project) {
+            return Err(change.refusal(&template));
+        }
+        match change.verb_and_part() {
+            Some(("set", path)) => self.write(&|document| document.set(path, value)),
+            Some((RATE_LIMIT, path)) => {
+                self.write(&|document| rate_limit::with_rate(document, path, value))
+            }
+            Some((verb, part)) => self.draw(verb, part, value),
+            None => self
+                .write(&|document| change.write(document))
+                .map_err(|_| change.refusal(&template)),
+        }
+    }
+
+    /// Scenarios and options follow the change.
+    fn change_model(&mut self, change: &Change) -> Result<(), Error> {
+        let (old, verb) = (
+            self.document()?,
+            change.verb_and_part().map(|(verb, _)| verb),
+        );
+        let known_errors =
+            matches!(verb, Some("remove" | "disconnect")).then(|| self.errors_of_variants());
+        self.change(change)?;
+        // A new name has already reached them.
+        if verb != Some("rename") {
+            let (new, gone) = self
+                .document()?
+                .with_variants_following(&old)
+                .ok_or_else(references::refusal)?;
+            self.text = new.into_text();
+            self.removed.extend(
+                gone.iter()
+                    .map(|(variant, path)| format!("`{path}` of {variant}")),
+            );
+        }
+        known_errors.map_or(Ok(()), |known| self.prune_variants(&known))
+    }
+
+    /// Changes a copy of the model as the variant has it, and writes the difference into the variant.
+    fn change_variant(&mut self, variant: &VariantName, change: &Change) -> Result<(), Error> {
+        let document = self.document()?;
+        if let Some(("rename", part)) = change.verb_and_part()
+            && document.get(part).is_some()
+        {
+            let why = format!("{variant} cannot rename a part of the model");
+            return Err(Error::input(why).help("select the model, and rename it there"));
+        }
+        let missing = || Error::input(format!("{variant} does not apply to the model"));
+        let mut copy = Self::new(
+            self.project,
+            document.text_of_variant(variant).ok_or_else(missing)?,
+        );
+        copy.change(change)?;
+        let wanted = copy.document()?;
+        self.removed.extend(copy.removed);
+        self.write(&|document| document.with_variant(variant, &wanted))
     }
 }
 

@@ -131,7 +131,16 @@ impl Policies for Document {
             places.extend(find(&self, &path, &is_bare));
         }
         places.first()?;
-        let stem = format!("{caller}_to_{}", target.split('.').next()?);
+        // Options and scenarios add policies, too, so two calls must never get one name.
+        let (service, _) = target.split_once('.')?;
+        let stem = match self
+            .get(&format!("services.{service}.endpoints"))?
+            .children()
+            .len()
+        {
+            1 => format!("{caller}_to_{service}"),
+            _ => format!("{caller}_to_{}", target.replace('.', "_")),
+        };
         let numbered = (2..).map(|number| format!("{stem}_{number}"));
         let mut names = std::iter::once(stem.clone()).chain(numbered);
         let name = names.find(|name| self.layers(name).is_none())?;

@@ -8,20 +8,24 @@ const MAX_ROUNDS: usize = 500;
 
 /// The text of a project's model while it is changed.
 pub(super) struct Draft<'a> {
-    project: &'a Project,
+    pub(super) project: &'a Project,
     pub(super) text: String,
     /// What went with the parts that were removed, in words.
     pub(super) removed: Vec<String>,
 }
 
 impl<'a> Draft<'a> {
-    pub(super) fn of(project: &'a Project) -> Result<Self, Error> {
-        let (text, removed) = (project.text(&project.file)?, Vec::new());
-        Ok(Self {
+    pub(super) fn new(project: &'a Project, text: String) -> Self {
+        Self {
             project,
             text,
-            removed,
-        })
+            removed: Vec::new(),
+        }
+    }
+
+    pub(super) fn document(&self) -> Result<Document, Error> {
+        Document::new(self.text.clone())
+            .ok_or_else(|| self.template().map_or_else(Error::from, |_| refusal()))
     }
 
     pub(super) fn template(&self) -> Result<Template, Report> {
@@ -33,17 +37,24 @@ impl<'a> Draft<'a> {
         &mut self,
         change: &dyn Fn(Document) -> Option<Document>,
     ) -> Result<(), Error> {
-        let changed = Document::new(self.text.clone()).and_then(change);
-        let refusal =
-            || Error::input("this cannot be written here").help("change it in the model's text");
-        self.text = changed.ok_or_else(refusal)?.into_text();
+        self.text = change(self.document()?).ok_or_else(refusal)?.into_text();
         Ok(())
     }
 
-    /// Reads the model and its scenarios.
-    pub(super) fn check(&self) -> Result<(), Report> {
+    pub(super) fn check_model(&self) -> Result<(), Report> {
+        self.template()?.loaded(&[]).map(drop)
+    }
+
+    fn check_with_variants(&self) -> Result<(), Report> {
         let template = self.template()?;
         template.scenarios(&template.loaded(&[])?).map(drop)
+    }
+
+    /// The key and the message of each.
+    pub(super) fn errors_of_variants(&self) -> Vec<(String, String)> {
+        let report = self.check_with_variants().err();
+        let all = report.iter().flat_map(Report::diagnostics);
+        Vec::from_iter(all.map(|it| (it.key().to_owned(), it.message().to_owned())))
     }
 
     /// Renames the part that is defined at `key`, and all references to it.
@@ -55,14 +66,16 @@ impl<'a> Draft<'a> {
             for at in places.into_iter().rev() {
                 self.text.replace_range(at..at + old.len(), new);
             }
-            let Err(report) = self.check() else { break };
+            let Err(report) = self.check_with_variants() else {
+                break;
+            };
             let mistakes = report.diagnostics().iter();
             places = Vec::from_iter(mistakes.filter_map(|it| self.name_at(it.location(), old)));
             if places.is_empty() {
                 break;
             }
         }
-        Ok(self.check()?)
+        Ok(self.check_model()?)
     }
 
     /// The offset of a name in the word at a place, as in `web`, `web.page` and the instance `web-2`.
@@ -88,7 +101,9 @@ impl<'a> Draft<'a> {
     /// Removes the entries that a removal has made invalid. Never removes a service.
     pub(super) fn prune(&mut self) -> Result<(), Error> {
         for _ in 0..MAX_ROUNDS {
-            let Err(report) = self.check() else { break };
+            let Err(report) = self.check_model() else {
+                break;
+            };
             let keys = Vec::from_iter(report.diagnostics()[0].key().split('.'));
             let element = keys.iter().rposition(|key| key.parse::<usize>().is_ok());
             let (length, words) = match (&keys[..], element) {
@@ -97,8 +112,6 @@ impl<'a> Draft<'a> {
                     return Err(Error::input(why).help("first connect users to another service"));
                 }
                 ([""] | ["services", _], _) => break,
-                (["scenarios", name, ..], _) => (2, format!("the scenario `{name}`")),
-                (["decisions", _, "options", name, ..], _) => (4, format!("the option `{name}`")),
                 (["workloads", name, ..], _) => (2, format!("the users `{name}`")),
                 (["queues", name] | ["queues", name, "consumer"], _) => {
                     (2, format!("the queue `{name}`"))
@@ -118,8 +131,45 @@ impl<'a> Draft<'a> {
             }
             self.removed.push(words);
         }
-        Ok(self.check()?)
+        Ok(self.check_model()?)
     }
+
+    /// Removes the sets and faults of scenarios and options that have a new error.
+    pub(super) fn prune_variants(&mut self, known: &[(String, String)]) -> Result<(), Error> {
+        for _ in 0..MAX_ROUNDS {
+            let (document, errors) = (self.document()?, self.errors_of_variants());
+            let mut new = errors
+                .iter()
+                .filter(|(_, message)| known.iter().all(|(_, old)| old != message));
+            let found = new.find_map(|(key, _)| {
+                let keys = document.keys(key);
+                let (length, words) = match &Vec::from_iter(keys.iter().map(String::as_str))[..] {
+                    ["scenarios", name, "faults", _, ..] => {
+                        (4, format!("a fault of the scenario `{name}`"))
+                    }
+                    ["scenarios", name, "set", "faults", _, ..] => {
+                        (5, format!("a fault of the scenario `{name}`"))
+                    }
+                    ["scenarios", name, "set", path, ..] => {
+                        (4, format!("`{path}` of the scenario `{name}`"))
+                    }
+                    ["decisions", _, "options", name, path, ..] => {
+                        (5, format!("`{path}` of the option `{name}`"))
+                    }
+                    _ => return None,
+                };
+                Some((keys[..length].join("."), words))
+            });
+            let Some((path, words)) = found else { break };
+            self.write(&|document| document.remove(&path))?;
+            self.removed.push(words);
+        }
+        Ok(())
+    }
+}
+
+pub(super) fn refusal() -> Error {
+    Error::input("this cannot be written here").help("change it in the model's text")
 }
 
 pub(super) fn is_of_name(letter: char) -> bool {

@@ -181,7 +181,16 @@ impl Controls<'_> {
                 1 => "time per request".to_owned(),
                 _ => format!("time of {}", endpoint.name),
             };
+            let is_time = |place: &String| {
+                let rest = place.strip_prefix(&format!("{path}."));
+                rest.is_some_and(|rest| {
+                    rest.split('.').any(|key| matches!(key, "compute" | "wait"))
+                })
+            };
+            let mut assumptions = self.loaded.sources.assumptions().iter();
+            let assumed = assumptions.find(|it| it.paths.iter().any(is_time));
             Control {
+                assumed: assumed.map(|it| it.range.to_string()),
                 id: format!("time {path}"),
                 value: own_time(model, target).to_string(),
                 ..self.control(&label, Kind::Duration, path, Some(String::new()))

@@ -5,8 +5,9 @@ mod calls;
 mod controls;
 mod faults;
 mod routes;
+mod variants;
 
-use super::edit::{Change, Document};
+use super::edit::Document;
 use crate::error::diagnostics;
 use crate::project::Input;
 use crate::request::request;
@@ -15,12 +16,13 @@ use caches::CachePart;
 use calls::{Calls, links};
 use controls::{Control, Controls, Kind};
 use faults::{Action, FaultPart};
-use model::{LoadLevel, Loaded, Model, Place, Scenario, Source, is_stateful};
+use model::{LoadLevel, Loaded, Model, Place, Source, is_stateful};
 use routes::{Route, routes};
 use schemars::JsonSchema;
 use serde::Serialize;
 use std::collections::BTreeMap;
 use study::record::{Link, Node, NodeKind, Topology};
+use variants::{DecisionPart, VariantPart, decisions, variants};
 
 /// The most boxes and arrows of a diagram.
 const MAX_PARTS: usize = 150;
@@ -59,7 +61,9 @@ pub struct ModelOutline {
     objectives: Vec<Control>,
     has_objectives: bool,
     machines: Vec<Machine>,
-    scenarios: Vec<ScenarioPart>,
+    /// The scenarios, and then the options.
+    variants: Vec<VariantPart>,
+    decisions: Vec<DecisionPart>,
 }
 
 /// An assumed value.
@@ -109,15 +113,6 @@ struct Machine {
     actions: Vec<Action>,
 }
 
-/// A scenario, as changes for the request `edit`.
-#[derive(Clone, Debug, Serialize, JsonSchema)]
-struct ScenarioPart {
-    name: String,
-    changes: Vec<Change>,
-    /// Whether it changes neither faults nor load.
-    is_setting: bool,
-}
-
 impl Question for OutlineRequest {
     type Result = ModelOutline;
 
@@ -126,6 +121,7 @@ impl Question for OutlineRequest {
         let loaded = input.model(&project.sets)?;
         let topology = check_size(&loaded.model)?;
         let document = Document::new(loaded.sources.text().to_owned());
+        let document = document.and_then(|it| it.after_sets(&project.sets));
         let document = document.ok_or_else(|| Error::bug("the text cannot be read again"))?;
         let controls = Controls {
             loaded: &loaded,
@@ -138,11 +134,8 @@ impl Question for OutlineRequest {
             range: it.range.to_string(),
             see: it.see.clone(),
         });
-        let mut warnings = [input.warnings(), diagnostics(&model::lint(&loaded))].concat();
-        let scenarios = input.template.scenarios(&loaded).unwrap_or_else(|report| {
-            warnings.extend(diagnostics(report.diagnostics()));
-            Vec::new()
-        });
+        let (variants, errors) = variants(&input.template, &loaded, &document);
+        let warnings = [input.warnings(), diagnostics(&model::lint(&loaded)), errors].concat();
         let is_drawn =
             |at: &usize| self.only.is_empty() || self.only.contains(&topology.nodes[*at].name);
         let drawn = Vec::from_iter((0..topology.nodes.len()).filter(is_drawn));
@@ -167,10 +160,8 @@ impl Question for OutlineRequest {
             objectives: [controls.objectives("slo"), vec![duration]].concat(),
             has_objectives: loaded.model.slo != model::Slo::default(),
             machines: machines(&controls),
-            scenarios: scenarios
-                .into_iter()
-                .map(|own| scenario(&loaded.model, own))
-                .collect(),
+            variants,
+            decisions: decisions(&document),
         };
         let work = |_: &_| Ok(Answer::plain(outline));
         Ok(Job::unsaved(input.warnings(), work))
@@ -309,17 +300,6 @@ fn machines(controls: &Controls<'_>) -> Vec<Machine> {
         }
     });
     machines.collect()
-}
-
-fn scenario(model: &Model, scenario: Scenario) -> ScenarioPart {
-    let is_setting = !study::changes_conditions(model, &scenario.model, &scenario.sets);
-    let sets = scenario.sets.into_iter().filter(|set| set.path != "name");
-    let changes = sets.map(|set| Change::new(set.path, set.value)).collect();
-    ScenarioPart {
-        name: scenario.name,
-        changes,
-        is_setting,
-    }
 }
 
 /// The boxes at these positions, and the arrows between them. A service that holds data has the shape of a store.

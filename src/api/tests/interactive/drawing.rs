@@ -58,19 +58,19 @@ fn a_new_name_reaches_all_references_and_no_namesake() {
 #[test]
 fn what_refers_to_a_removed_box_goes_too_and_is_named() {
     let found = &reply(&[("remove services.db", "")])["answer"]["result"]["edit"];
-    let gone = ["db.get", "instances", "db-2", "small"];
+    let gone = ["db.get", "instances", "db-2"];
     let kept = SHOP
         .split_inclusive('\n')
         .filter(|line| !gone.iter().any(|it| line.contains(it)));
     assert_eq!(
         found["text"],
-        String::from_iter(kept).replace("scenarios:", "scenarios: {}")
+        String::from_iter(kept).replace("{set: {services.db.workers: 1}}", "{}")
     );
     let named = json!([
         "a step of `web`",
         "the users `admins`",
         "a fault",
-        "the scenario `small`"
+        "`services.db.workers` of the scenario `small`"
     ]);
     assert_eq!(found["removed"], named);
 }

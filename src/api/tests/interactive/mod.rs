@@ -3,6 +3,7 @@
 mod drawing;
 mod edit;
 mod judging;
+mod variants;
 
 use super::{MODEL, ask, assert_near, result, send};
 use serde_json::{Value, json};

@@ -21,7 +21,7 @@ pub struct Document {
     text: String,
     root: Rc<Node>,
     /// The values as a model reads them, with aliases and merges expanded.
-    pub(super) meaning: tree::Node,
+    pub(crate) meaning: tree::Node,
 }
 
 impl Document {
@@ -96,7 +96,7 @@ impl Document {
     }
 
     /// Replaces a value, or adds a key.
-    fn put(self, path: &str, value: &str) -> Option<Self> {
+    pub(super) fn put(self, path: &str, value: &str) -> Option<Self> {
         let (keys, rest) = keys(&self.meaning, path);
         let wanted = with(self.meaning.clone(), &Set::new(path, value));
         // A value in the style of a block may fit only on one line.
@@ -163,13 +163,8 @@ impl Document {
     pub fn insert(self, list: &str, at: usize, element: &str) -> Option<Self> {
         let (keys, rest) = keys(&self.meaning, list);
         if !rest.is_empty() {
-            let root = Rc::clone(&self.root);
-            let value = if root.is_flow {
-                format!("[{element}]")
-            } else {
-                format!("{}  - {element}", self.new_line(root.range.start))
-            };
-            return self.with_entry(&root, list, &value);
+            let (block, flow) = (format!("- {element}"), format!("[{element}]"));
+            return self.with_section_of(list, &block, &flow);
         }
         let (own, nodes) = self.unshared(&keys, false)?;
         let list = nodes.last()?;
@@ -191,6 +186,28 @@ impl Document {
             }
             None => own.appended(list, starts.first().copied().zip(items.last()), &element),
         }
+    }
+
+    /// Adds a map at the top, with its first `KEY: VALUE`.
+    pub fn with_section(self, key: &str, entry: &str) -> Option<Self> {
+        self.with_section_of(key, entry, &format!("{{{entry}}}"))
+    }
+
+    fn with_section_of(self, key: &str, line: &str, in_brackets: &str) -> Option<Self> {
+        let root = Rc::clone(&self.root);
+        let value = if root.is_flow {
+            in_brackets.to_owned()
+        } else {
+            format!("{}  {line}", self.new_line(root.range.start))
+        };
+        self.with_entry(&root, key, &value)
+    }
+
+    /// The same values after these sets, without comments; `None` if a set is not valid.
+    pub fn after_sets(&self, sets: &[Set]) -> Option<Self> {
+        Self::new(yaml::flow_yaml(
+            &sets.iter().try_fold(self.meaning.clone(), with)?,
+        ))
     }
 
     /// Removes an entry or an element, with the comment on its line; nothing if there is none.
@@ -251,7 +268,11 @@ impl Document {
 
     /// The same model, in which the values along these keys are written in their places and used nowhere else; with
     /// `wholly`, also all within the last one. Returns them, from the top.
-    fn unshared(mut self, keys: &[String], wholly: bool) -> Option<(Self, Vec<Rc<Node>>)> {
+    pub(super) fn unshared(
+        mut self,
+        keys: &[String],
+        wholly: bool,
+    ) -> Option<(Self, Vec<Rc<Node>>)> {
         'copied: for _ in 0..MAX_COPIES {
             let mut nodes = vec![Rc::clone(&self.root)];
             loop {
@@ -395,7 +416,7 @@ impl Document {
     }
 
     /// With a new last entry in a map. A value may begin with a new line.
-    fn with_entry(self, map: &Node, key: &str, value: &str) -> Option<Self> {
+    pub(super) fn with_entry(self, map: &Node, key: &str, value: &str) -> Option<Self> {
         let space = if value.starts_with(['\r', '\n']) {
             ""
         } else {

@@ -2,12 +2,16 @@
 //!
 //! A [`Document`] makes the changes, in the [`tree`] of the values as they are written.
 
+mod difference;
 mod document;
+mod keys;
 mod tree;
 
 use crate::syntax::set::{Set, apply};
 use crate::syntax::tree::{Node, NodeKind};
+pub(crate) use difference::{aligned, difference, followed, texts_of};
 pub use document::Document;
+pub use keys::yaml_text;
 pub use tree::WrittenValue;
 
 /// Up to so many sets are written and checked one by one, each of which reads the whole text.
@@ -35,13 +39,13 @@ pub fn edited(text: &str, sets: &[Set]) -> Option<String> {
 }
 
 /// A tree after a set; `None` if that is not valid.
-fn with(mut tree: Node, set: &Set) -> Option<Node> {
+pub(crate) fn with(mut tree: Node, set: &Set) -> Option<Node> {
     apply(&mut tree, set, &[], 1, &mut Vec::new())?;
     Some(tree)
 }
 
 /// Whether two trees have the same values, in any order of keys where that means nothing.
-fn is_same(a: &Node, b: &Node) -> bool {
+pub(crate) fn is_same(a: &Node, b: &Node) -> bool {
     match (&a.kind, &b.kind) {
         (NodeKind::Null, NodeKind::Null) => true,
         (NodeKind::Scalar(_), NodeKind::Scalar(_)) => a.scalar() == b.scalar(),

@@ -73,9 +73,14 @@ fn within(node: &Node) -> String {
     }
 }
 
-/// A word within a list or map, in quotes if it has a sign that would end it.
+/// A word within a list or map, in quotes if it has a sign that would end it, or that YAML reads in its own way.
 fn word(text: &str) -> String {
-    if text.contains([',', '[', ']', '{', '}', '#']) {
+    let spaced = format!("{text} ");
+    let begins_with_sign = text
+        .starts_with(['*', '&', '!', '|', '>', '\'', '"', '%', '@', '`', ' '])
+        || spaced.starts_with("- ")
+        || spaced.starts_with("? ");
+    if begins_with_sign || spaced.contains(": ") || text.contains([',', '[', ']', '{', '}', '#']) {
         Json::from(text).to_string()
     } else {
         text.to_owned()
