@@ -81,7 +81,8 @@ impl FutureEventList for Ladder {
             place -= 1;
         }
         keys[place] = key;
-        debug_assert!(keys.is_sorted_by(|later, sooner| later > sooner));
+        // An event that takes the place of a cancelled one may have the very same key.
+        debug_assert!(keys.is_sorted_by(|later, sooner| later >= sooner));
     }
 
     #[inline]

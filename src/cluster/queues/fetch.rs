@@ -165,9 +165,8 @@ impl Queues {
             fetches[broker as usize] = match reach(core, instance, leader) {
                 Reach::Responds if is_needed => {
                     let since = now
-                        + leader.map_or(Duration::ZERO, |leader| {
-                            core.stream_latency(instance, leader)
-                        });
+                        + leader
+                            .map_or(Duration::ZERO, |leader| core.poll_latency(instance, leader));
                     Fetch::Held {
                         leader,
                         since,
@@ -211,7 +210,7 @@ impl Queues {
             return until;
         }
         let latency = leader.map_or(Duration::ZERO, |leader| {
-            core.stream_latency(leader, *instance)
+            core.poll_latency(leader, *instance)
         });
         let arrives = since.max(core.now) + latency;
         for fetched in unread

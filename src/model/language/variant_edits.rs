@@ -3,9 +3,10 @@
 use crate::language::decisions::{options, sets};
 use crate::language::variants::{is_of_variants, scenario_with_events};
 use crate::syntax::edit::{Document, aligned, difference, followed, is_same, texts_of, with};
-use crate::syntax::set::Set;
+use crate::syntax::set::{Set, value_at};
 use crate::syntax::tree::{Node, NodeKind};
-use crate::syntax::yaml::flow_yaml;
+use crate::syntax::yaml::{flow_yaml, parse};
+use std::collections::BTreeMap;
 use std::fmt;
 
 /// The name of a scenario or of an option.
@@ -243,6 +244,8 @@ impl Document {
             if !renamed.is_empty() {
                 self = self.with_keys_renamed(&name.sets_path(), &renamed)?;
             }
+            let sets = self.variant(&name)?.sets;
+            self = self.with_sets(&name, &sets, &in_new_policies(&sets, &was.base, &now.base))?;
         }
         Some((self, removed))
     }
@@ -258,6 +261,41 @@ impl Document {
             None => option.to_vec(),
         }
     }
+}
+
+/// A variant may have given a call a policy of its own, and now the model gives that call one. The variant then keeps its
+/// layers as changes of the model's policy, so that it gets the other layers, too.
+fn in_new_policies(sets: &[Set], old: &Node, new: &Node) -> Vec<Set> {
+    let is_new = |name: &&str| value_at(old, &format!("policies.{name}")).is_none();
+    let replaced = sets.iter().filter_map(|set| {
+        let of_model = value_at(new, &set.path).map(Node::text).filter(is_new)?;
+        set.path
+            .ends_with(".policy")
+            .then_some((&*set.value, of_model))
+    });
+    let replaced = BTreeMap::from_iter(replaced);
+    let rewritten = sets.iter().flat_map(|set| {
+        if set.path.ends_with(".policy") && replaced.contains_key(&*set.value) {
+            return Vec::new();
+        }
+        let of_model = set
+            .path
+            .strip_prefix("policies.")
+            .and_then(|own| replaced.get(own));
+        let Some((policy, layers)) =
+            of_model.and_then(|it| Some((it, parse(&set.value, 1, &mut Vec::new())?)))
+        else {
+            return vec![set.clone()];
+        };
+        let layers = layers.items().iter().map(|layer| match layer.entries() {
+            [(kind, value)] => {
+                Set::new(format!("policies.{policy}.{}", kind.text), flow_yaml(value))
+            }
+            _ => Set::new(format!("policies.{policy}.new"), flow_yaml(layer)),
+        });
+        layers.collect()
+    });
+    rewritten.collect()
 }
 
 fn uses(tree: &Node, policy: &str) -> bool {

@@ -42,8 +42,10 @@ fn first(instances: u32, salt: u64) -> u32 {
 impl Balancer {
     /// Lets a new round robin start at one of the first `instances`, however many more there may be later.
     pub fn start_among(&mut self, instances: u32, salt: u64) {
-        if let Self::RoundRobin(turns) = self {
-            turns.next = first(instances, salt);
+        match self {
+            Self::RoundRobin(turns) => turns.next = first(instances, salt),
+            Self::ZoneAware(balancer) => balancer.start_among(instances, salt),
+            _ => {}
         }
     }
 }

@@ -144,6 +144,12 @@ impl ZoneAware {
         }
     }
 
+    pub(super) fn start_among(&mut self, instances: u32, salt: u64) {
+        for balancer in self.within.iter_mut().chain([&mut self.everywhere]) {
+            balancer.start_among(instances, salt);
+        }
+    }
+
     pub(super) fn spread_in_total_panic(&mut self) {
         if let Rule::Priority(levels) = &mut self.rule {
             levels.spreads_in_total_panic = true;

@@ -24,6 +24,8 @@ struct Offer {
     /// What it achieves, in a few words.
     result: String,
     is_enough: bool,
+    /// Whether the model has it as an option or a scenario.
+    is_given: bool,
     /// Its figures and its price.
     details: Vec<String>,
     drawbacks: Vec<String>,
@@ -38,6 +40,7 @@ impl Offers {
             change: title(cure),
             result: result(cure, search.has_objectives),
             is_enough: cure.is_sure && !cure.hides,
+            is_given: cure.row.name.is_some(),
             details: [
                 vec![verdict(cure).to_owned()],
                 figures(cure),

@@ -235,11 +235,20 @@ impl Consequences {
 
     /// The choice that follows from its rows, if its settings can be compared.
     pub(crate) fn fair_choice(&self) -> Choice {
+        let mends_an_slo = |baseline: usize| {
+            let mut verdicts = self
+                .rows
+                .iter()
+                .map(|row| [0, baseline].map(|at| row.cells[at].verdict));
+            verdicts.any(|both| both == [Some(Verdict::Met), Some(Verdict::Missed)])
+        };
         match self.baseline {
             _ if self.settings.len() < 2 => Choice::None,
             _ if !self.objections().is_empty() => Choice::TradeOff,
             Some(0) => Choice::Keep,
-            Some(at) if self.settings[at].rank == self.settings[0].rank => Choice::Unclear,
+            Some(at) if self.settings[at].rank == self.settings[0].rank && !mends_an_slo(at) => {
+                Choice::Unclear
+            }
             _ => Choice::Take,
         }
     }

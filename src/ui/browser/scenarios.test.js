@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { addBox, clickArrow, dragArrow, enter, field, hasText, press, sees, share } from "./hands.js";
+import { addBox, clickArrow, dragArrow, drop, enter, field, hasText, press, sees, share } from "./hands.js";
 import { answered, change, launch, stormglass, TRANSPORTS, withPage } from "./support.js";
 
 const PAY = `run: {duration: 20s, warmup: 0s}
@@ -88,10 +88,10 @@ for (const transport of TRANSPORTS) {
     assert.equal(await textOf(page), text);
     await choose(page, "decision");
     const [file] = await Promise.all([page.waitForEvent("download"), press(page, "Download it as Markdown")]);
-    writeFileSync(join(folder, "drawn.yaml"), text);
+    writeFileSync(join(folder, "copy.yaml"), text);
     const tables = record => record.split("\n").filter(line => line.startsWith("|"));
     const record = tables(readFileSync(await file.path(), "utf8"));
-    assert.deepEqual(record, tables(stormglass(folder, "compare", "drawn.yaml", "--format", "markdown")));
+    assert.deepEqual(record, tables(stormglass(folder, "compare", "copy.yaml", "--format", "markdown")));
     for (const name of ["retry: 3", "a, b", "no fault", "small db"]) assert.ok(record.join("").includes(name), name);
     while (await page.isEnabled("#undo")) await press(page, "Undo");
     assert.equal(await textOf(page), blank);
@@ -168,6 +168,20 @@ withModel("the record gets more runs, loses a scenario, and leads to a fix that 
   assert.equal((await textOf(page)).match(/factor: 25/g).length, 1);
   assert.ok((await textOf(page)).startsWith(PAY.split("scenarios:")[0]));
 });
+
+test("scenarios: an import marks its guessed times, fits its frame, and keeps its notes over a reload", () => withPage(browser, { transport: "server" }, async page => {
+  await sees(page, "#gallery", "Draw your own");
+  const chain = Array.from({ length: 7 }, (_, at) => `  s${at}: {image: shop/s${at}, ${at ? "" : "ports: ['80:80'], "}depends_on: [${at < 6 ? `s${at + 1}` : ""}]}`);
+  await drop(page, { "compose.yaml": `services:\n${chain.join("\n")}\n` });
+  await answered(page);
+  page.on("dialog", dialog => dialog.accept());
+  await page.reload();
+  await press(page, "service s3");
+  await sees(page, "#fields .row", /time per request.*assumed/);
+  assert.ok(await page.locator("#diagram .topology").evaluate(frame => frame.scrollWidth <= frame.clientWidth));
+  await press(page, "Import notes");
+  await sees(page, "#notice", "Imported 1 file");
+}));
 
 withModel("a workload's SLO, a rate limit and the protocol can be changed", PAY, async (page, { folder }) => {
   const slo = page.getByRole("textbox", { name: "payers: availability" });

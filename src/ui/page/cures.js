@@ -16,7 +16,7 @@ const knownCures = new Map();
 let cureSearch;
 
 /** @param {Cures["cures"][number]} cure */
-function cureRow({ change, result, is_enough, details, drawbacks, sets }) {
+function cureRow({ change, result, is_enough, is_given, details, drawbacks, sets }) {
   const summary = make("summary", {}, make("b", {}, ...prose(change)), ": ", make("span", { className: is_enough ? "good" : "warn" }, result),
     ...drawbacks.length ? [make("span", { className: "warn" }, ` · ${plural(drawbacks.length, "trade-off")}`)] : []);
   const changes = sets.map(([path, value]) => ({ id: `set ${path}`, value }));
@@ -24,7 +24,7 @@ function cureRow({ change, result, is_enough, details, drawbacks, sets }) {
     const failure = await editModel(changes, change, { caveats: drawbacks, within: homeOfFixes() });
     if (failure) notifyOf("The fix cannot be written into the text.", failure);
   }, { className: "primary" });
-  const add = homeOfFixes() ? [] : [button("Add as an option", () => addEntry("option", "fix", changes))];
+  const add = homeOfFixes() || is_given ? [] : [button("Add as an option", () => addEntry("option", "fix", changes))];
   return make("div", { className: "cure" }, apply, ...add, make("details", {}, summary, listOf([...details, ...drawbacks.map(words => `trade-off: ${words}`)])));
 }
 

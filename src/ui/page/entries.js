@@ -115,8 +115,8 @@ function showSelected() {
   one("#delete-entry").ariaLabel = one("#delete-entry").title = `Delete ${entryInWords(selected).split(" `")[0]}`;
   showFields(!selected ? [] : [
     text("rename", "name", variantName(selected) ?? selected.decision),
-    ...selected.scenario ? [text("frequency", "frequency, such as 2/year", variant?.frequency, true)] : [],
-    ...variant ? [] : [text("question", "question", decision?.question), text("today", "name of the unchanged model", decision?.today, true)],
+    ...selected.scenario ? [text("frequency", "frequency, as 2/year", variant?.frequency, true)] : [],
+    ...variant ? [] : [text("question", "question", decision?.question), text("today", "name of today's model", decision?.today, true)],
   ]);
   if (isNaming) all("#entry-fields input")[0]?.focus();
   isNaming = false;

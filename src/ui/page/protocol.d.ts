@@ -79,7 +79,7 @@ interface Judged {
 
 interface Cures {
   outcome: string;
-  cures: { change: string; result: string; is_enough: boolean; details: string[]; drawbacks: string[]; sets: [string, string][] }[];
+  cures: { change: string; result: string; is_enough: boolean; is_given: boolean; details: string[]; drawbacks: string[]; sets: [string, string][] }[];
   notes: string[];
 }
 

@@ -13,7 +13,7 @@ export function recordRequest() {
 }
 
 /**
- * The button for fixes is for the first scenario in which all options miss an SLO, or else the unchanged model.
+ * The button for fixes is for the first scenario in which all options miss an SLO, or else the unchanged model does.
  * @param {Advised} result
  * @param {(replications: number) => void} runAgain
  * @param {() => void} showResult

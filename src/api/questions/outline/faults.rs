@@ -82,9 +82,6 @@ impl Controls<'_> {
 
     pub(super) fn actions(&self, service: &Service) -> Vec<Action> {
         let name = &service.name;
-        let one = (service.instances > 1)
-            .then(|| self.action("Crash one", format!("crash: {{instance: {name}-1}}")));
-        let all = if one.is_some() { "Crash all" } else { "Crash" };
         let [mut slow, stronger @ ..] = SLOWDOWNS.map(|factor| {
             self.action(
                 "Slow down",
@@ -92,11 +89,13 @@ impl Controls<'_> {
             )
         });
         slow.stronger = stronger.map(|action| action.value).into();
-        Vec::from_iter(one.into_iter().chain([
-            self.action(all, format!("crash: {{service: {name}}}")),
+        vec![
+            // Also of a single instance, since an option may add others.
+            self.action("Crash one", format!("crash: {{instance: {name}-1}}")),
+            self.action("Crash all", format!("crash: {{service: {name}}}")),
             slow,
             self.action("Errors", format!("errors: {{service: {name}, ratio: 20%}}")),
-        ]))
+        ]
     }
 }
 

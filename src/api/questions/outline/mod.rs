@@ -146,6 +146,11 @@ impl Question for OutlineRequest {
             "run.duration".into(),
             duration,
         );
+        let period = controls.control("SLO: period", Kind::Duration, "slo.period".into(), None);
+        let period = variants
+            .iter()
+            .any(VariantPart::has_frequency)
+            .then_some(period);
         let outline = ModelOutline {
             name: loaded.model.name.clone(),
             warnings,
@@ -157,7 +162,12 @@ impl Question for OutlineRequest {
             links: links(&topology, &controls),
             load: load(project, &input, &loaded)?,
             faults: controls.faults(),
-            objectives: [controls.objectives("slo"), vec![duration]].concat(),
+            objectives: [
+                controls.objectives("slo"),
+                Vec::from_iter(period),
+                vec![duration],
+            ]
+            .concat(),
             has_objectives: loaded.model.slo != model::Slo::default(),
             machines: machines(&controls),
             variants,

@@ -21,6 +21,12 @@ pub(super) struct VariantPart {
     error: Option<String>,
 }
 
+impl VariantPart {
+    pub(super) fn has_frequency(&self) -> bool {
+        !self.frequency.is_empty()
+    }
+}
+
 /// A decision, without its options.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 pub(super) struct DecisionPart {

@@ -137,6 +137,16 @@ fn options_follow_a_layer_or_a_step_that_moves() {
 }
 
 #[test]
+fn an_option_gets_the_layers_of_a_policy_that_the_model_gives_its_call_later() {
+    let edited = edit(SHOP, &Value::Null, "calls.web->db.put.fallback", "on");
+    let bounded = &about(&word(&edited["text"]), json!({"outline": {}}))["variants"][3];
+    assert_eq!(
+        bounded["set"],
+        json!(["policies.web_to_db_put.timeout=50ms"])
+    );
+}
+
+#[test]
 fn a_pool_of_an_option_takes_the_place_of_one_that_the_model_gets_later() {
     let pool = "pool services.web.pools.bank";
     let text = edit(SHOP, &option("five"), pool, "3")["text"].clone();

@@ -84,7 +84,7 @@ fn recomputed(dir: &TempDir) -> (Vec<Line>, &'static str) {
     let lines = table(dir, "o/consequences.csv");
     let rows =
         lines.chunk_by(|a, b| (&a["scenario"], &a["metric"]) == (&b["scenario"], &b["metric"]));
-    let (mut price, mut is_withheld) = (Vec::new(), false);
+    let (mut price, mut is_withheld, mut mends_an_slo) = (Vec::new(), false, false);
     for row in rows {
         let (first, rivals) = row.split_first().unwrap();
         let has_objection = rivals.iter().any(|rival| objects(first, rival));
@@ -97,12 +97,14 @@ fn recomputed(dir: &TempDir) -> (Vec<Line>, &'static str) {
         assert_eq!(first["is_price"], is_price.to_string(), "{row:?}");
         price.extend(is_price.then(|| first.clone()));
         is_withheld |= has_objection;
+        let misses_today = |it: &Line| it["is_baseline"] == "true" && it["verdict"] == "missed";
+        mends_an_slo |= first["verdict"] == "met" && rivals.iter().any(misses_today);
     }
     let baseline = lines.iter().find(|it| it["is_baseline"] == "true");
     let verdict = match baseline {
         _ if is_withheld => "trade_off",
         Some(own) if own["setting"] == lines[0]["setting"] => "keep",
-        Some(own) if own["rank"] == lines[0]["rank"] => "unclear",
+        Some(own) if own["rank"] == lines[0]["rank"] && !mends_an_slo => "unclear",
         _ => "take",
     };
     assert_eq!(lines[0]["choice"], verdict);
@@ -288,4 +290,36 @@ decisions: {size: {question: More workers?, options: {more: {services.api.worker
             );
         }
     }
+}
+
+/// No value of `per_request` helps against a crash of 10 s in 110 s, and the p99 is the only SLO that an option mends.
+#[test]
+fn a_clear_miss_depends_on_no_assumption_and_a_mended_slo_is_clearly_better() {
+    let model = "
+run: {duration: 2m, warmup: 10s}
+slo: {availability: 99%, latency: {p99: 400ms}}
+policies: {p: [{timeout: 2s}]}
+services:
+  gate: {workers: 64, endpoints: {get: [{call: list.get, policy: p}]}}
+  list: {workers: 4, endpoints: {get: [{compute: {exponential: {mean: 40ms}}}]}}
+workloads: {users: {target: gate.get, arrivals: {poisson: {rate: 20/s}}}}
+scenarios:
+  slow: {faults: [{at: 40s, for: 10s, slow: {service: list, factor: 4}}]}
+  crash: {faults: [{at: 40s, for: 10s, crash: {service: list}}]}
+decisions:
+  d:
+    question: Which?
+    options:
+      larger: {services.list.workers: 16}
+      retry: {policies.p: [{retry: {attempts: 3, backoff: 100ms, jitter: full}}, {timeout: 200ms}]}
+";
+    let (dir, _) = compared(model, "");
+    let lines = table(&dir, "o/consequences.csv").into_iter();
+    let crash =
+        lines.filter(|it| it["scenario"] == "crash" && it["metric"] == "users.availability");
+    assert_eq!(
+        Vec::from_iter(crash.map(|it| it["verdict"].clone())),
+        ["missed"; 3]
+    );
+    assert_ne!(recomputed(&dir).1, "unclear");
 }

@@ -133,7 +133,7 @@ fn a_mistake_in_a_decision_is_named_with_its_line() {
     for (right, wrong, line) in [
         ("scenarios: [pay down]", "scenarios: [pay dwon]", 23),
         ("services.pay.instances: 2", "services.pya.instances: 2", 22),
-        ("today: one", "today: two", 16),
+        ("today: one", "today: two", 18),
         ("4/month", "4/fortnight", 11),
         ("    question: How large should pay be?\n", "", 19),
     ] {

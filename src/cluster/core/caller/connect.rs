@@ -54,6 +54,10 @@ impl Core {
                     timeout,
                 };
                 self.proxy_connections.handshakes.insert(root, handshake);
+                // Otherwise it is open at once, and the request hangs like any other if the machine vanishes later.
+                if !self.is_out_of_reach(root, to) {
+                    self.proxy_connections.handshakes.remove(&root);
+                }
             }
         }
     }
@@ -85,6 +89,12 @@ impl Core {
     pub(super) fn forget_connections(&mut self, caller: SlotId) {
         let idle = &mut self.proxy_connections.idle;
         idle.retain(|(peers, _), _| self.peers[*peers].caller != caller);
+    }
+
+    /// Whether nothing answers the SYN of an attempt.
+    fn is_out_of_reach(&self, root: TaskId, to: InstanceId) -> bool {
+        let slot = self.tasks[root].instance;
+        self.instances[slot].id != to || self.has_vanished(slot) || self.is_handshake_cut(root)
     }
 
     /// The handshake of an attempt whose request has not reached any instance yet.
@@ -134,8 +144,7 @@ impl Core {
             return self.break_attempt(attempt);
         }
         let instance = &self.instances[task.instance];
-        let is_gone = instance.id != handshake.to || self.has_vanished(task.instance);
-        if is_gone || self.is_handshake_cut(root) {
+        if self.is_out_of_reach(root, handshake.to) {
             return self.keep_connecting(root);
         }
         let (here, key) = (self.caller_location(task.call), task.key ^ purpose::RESEND);

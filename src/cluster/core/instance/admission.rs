@@ -211,7 +211,7 @@ impl Core {
             return true;
         };
         // Its own probes and jobs do not come in from outside.
-        let is_own = task.call == CallId::NONE && task.origin.workload == crate::core::NONE;
+        let is_own = task.is_job && task.origin.workload == crate::core::NONE;
         if !is_own && guard.refuses(self.now, task.origin.workload, instance.waiting) {
             let is_load = guard
                 .refuse

@@ -138,6 +138,11 @@ impl Messages {
         *number += 1;
         Keyed::child(*key, *number)
     }
+
+    /// The key of an instance's messages, which is the same however many it has sent.
+    pub(in crate::core) fn key_of(&self, from: SlotId) -> u64 {
+        self.sent[from.index()].0
+    }
 }
 
 impl Core {

@@ -88,6 +88,13 @@ impl Core {
         stream_time(|| (self.network).latency(here, there, self.messages.next_key(from)))
     }
 
+    /// The same for a long poll. An idle consumer's polls are simulated only when something wakes it, so their number must
+    /// shift no draw.
+    pub(crate) fn poll_latency(&self, from: SlotId, to: SlotId) -> Duration {
+        let key = self.messages.key_of(from) ^ !self.instances[to].place_key();
+        self.keyed_latency(Address::Instance(from), Address::Instance(to), key)
+    }
+
     /// The same with draws from a key, which leaves those of other messages as they are.
     pub(crate) fn keyed_latency(&self, from: Address, to: Address, key: u64) -> Duration {
         self.latency_between(self.location(from), self.location(to), key)

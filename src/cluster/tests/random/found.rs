@@ -409,3 +409,16 @@ workloads: {w: {target: shop.buy, batch: {size: 1}}}
 ",
     );
 }
+
+/// The inner timer moves to a detached call, and with the second timeout back to the slot that it had at first.
+#[test]
+fn a_timer_may_return_to_the_place_of_its_cancelled_event() {
+    holds(
+        "
+network: {within_zone: {latency: 1s}}
+policies: {p: [{timeout: 1ms, cancels: false}, {timeout: 2ms, cancels: false}, {timeout: 5ms}]}
+services: {s: {endpoints: {e: []}}}
+workloads: {w: {target: s.e, policy: p, batch: {size: 1}}}
+",
+    );
+}

@@ -62,6 +62,8 @@ impl Observer for History {
                 (self.tasks[&task.index()], What::Serves(number(outcome)))
             }
             SpanFact::Refused { task, .. } => (self.tasks[&task.index()], What::Refuses),
+            // A request that has waited for a connection has no known instance until that accepts it.
+            SpanFact::Stopped { task } if self.tasks[&task.index()].is_none() => return,
             SpanFact::Stopped { task } => (self.tasks[&task.index()], What::Stops),
             SpanFact::CallEnds { call, outcome } => {
                 (self.calls[&call.index()], What::EndsCall(number(outcome)))

@@ -20,6 +20,9 @@ use study::{Options, Progress, Unit};
 
 pub(crate) const SEEDS: Range<u64> = 0..150;
 
+/// Seeds beyond those whose models have shown a fault.
+const ONCE_FAILED: [u64; 6] = [162, 846, 1157, 1245, 1382, 1402];
+
 /// A law that applies to none of so many models checks nothing.
 const MAX_TRIES: u64 = 200;
 
@@ -216,7 +219,7 @@ pub(crate) fn for_each_model(law: impl Fn(&str, &mut Rng) -> Option<Result<(), S
 
 fn seeds() -> Vec<u64> {
     let Ok(text) = std::env::var("STORMGLASS_RANDOM_SEEDS") else {
-        return SEEDS.collect();
+        return SEEDS.chain(ONCE_FAILED).collect();
     };
     let seeds = match text.split_once("..") {
         Some((first, end)) => first

@@ -58,9 +58,9 @@ impl Figure {
         }
     }
 
-    /// The figure after a small change; a share stays a share.
+    /// The figure after a small change; a share stays a share. The margin of an SLO, which is not shown, may be negative.
     pub(super) fn shifted(&self, base: f64, change: f64) -> f64 {
-        if self.subject.unit == Unit::Ratio && !self.subject.is_difference {
+        if self.subject.unit == Unit::Ratio && !self.subject.is_difference && self.is_shown {
             (base + change).clamp(0.0, 1.0)
         } else {
             base + change
