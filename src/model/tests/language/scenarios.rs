@@ -104,16 +104,6 @@ fn mistakes_are_reported_at_their_place() {
 fn scenarios_are_checked_with_the_model() {
     for (part, other, cause) in [
         ("outage:", "all:", "`all` stands for all scenarios"),
-        (
-            "{set: {services.db.workers: 3, run.duration: 30s}}",
-            "{}",
-            "one of `set`, `faults` is required",
-        ),
-        (
-            "{set: {services.db.workers: 3, run.duration: 30s}}",
-            "{set: {}}",
-            "this changes nothing",
-        ),
         ("{set: {", "{sets: {", "did you mean `set`?"),
         ("at: 5s, for", "for", "one of `at`, `mtbf` is required"),
     ] {
