@@ -173,6 +173,18 @@ fn begin(cures: &[Cure], search: &CureSearch, doc: &mut Document) -> bool {
     }
     doc.heading("Fixes");
     doc.paragraph(tone, 2, &text);
+    if let Some(it) = &search.deciding {
+        let place = it.location.as_ref().map(|place| format!(" ({place})"));
+        let text = format!(
+            "The deciding setting is `{}`, which is {}{}. With {}, the SLOs are met (fix {}).",
+            it.path,
+            it.value,
+            place.unwrap_or_default(),
+            it.better,
+            it.fix
+        );
+        doc.paragraph(Tone::Plain, 2, &text);
+    }
     if !search.has_objectives {
         doc.note("The model has no SLO, so the aim is an availability of 99.9 %.");
     }

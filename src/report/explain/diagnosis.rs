@@ -98,7 +98,19 @@ pub(crate) fn open_slos(diagnosis: &Diagnosis) -> Vec<&ObjectiveRecord> {
 }
 
 fn headline(explanation: &Explanation, diagnosis: &Diagnosis, most: usize, doc: &mut Document) {
+    // The table of fixes has the mean of more runs than the diagnosis, and one quantity gets one value.
+    let table = explanation
+        .search
+        .as_ref()
+        .and_then(|it| it.table.as_ref()?.today.first());
     let open = open_slos(diagnosis).into_iter().map(|slo| {
+        let mut slos = table.into_iter().flat_map(|cell| &cell.slos);
+        let same = slos.find(|it| {
+            (&it.objective.workload, &it.objective.objective) == (&slo.workload, &slo.objective)
+        });
+        let mut slo = slo.clone();
+        slo.value = same.and_then(|it| it.value.mean).or(slo.value);
+        let slo = &slo;
         let text = match slo.implied() {
             Some(kind) => capital(&harm(kind, &slo.workload)),
             None if slo.unit() == Unit::Milliseconds => format!(

@@ -100,15 +100,11 @@ pub(super) fn write(fixes: &[&Cure], search: &CureSearch, has_prices: bool, doc:
 fn doubled(table: &FixTable) -> Option<String> {
     let mut cells = table.today.iter();
     let cell = cells.find(|cell| cell.condition == Stress::HarderTriggers)?;
-    let changes = table.doubled.iter().map(|[path, today, new]| {
-        // The last two keys say what it is: `slow.factor`, `warm_up.for`.
-        let keys = path
-            .split('.')
-            .skip(1)
-            .filter(|key| key.parse::<usize>().is_err());
-        format!("`{}` {today} → {new}", keys.tail(2).join("."))
-    });
-    let changes = listed(changes.unique(), MAX_DOUBLED, ", ")?;
+    let changes = table
+        .doubled
+        .iter()
+        .map(|[path, today, new]| format!("`{path}` {today} → {new}"));
+    let changes = listed(changes, MAX_DOUBLED, ", ")?;
     Some(format!(
         "{} is {changes}.",
         capital(heading(cell.condition, table))
@@ -153,7 +149,7 @@ fn lost_work(result: &StressResult) -> String {
 
 fn ties(fix: &Cure) -> Option<String> {
     listed(&fix.row.ties, usize::MAX, "; ")
-        .map(|changes| format!("other changes that these runs cannot tell from it: {changes}"))
+        .map(|changes| format!("equally good in these runs: {changes}"))
 }
 
 /// What the cells do not show of the order: the ties, and the first place that the SLOs have not decided.

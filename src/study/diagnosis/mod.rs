@@ -31,7 +31,8 @@ mod summary;
 pub(crate) mod units;
 
 pub use content::cure::{
-    Cure, CureOutcome, CureSearch, CuredFigure, Effort, LeftOut, NoHelp, Price, Recovery,
+    Cure, CureOutcome, CureSearch, CuredFigure, DecidingSetting, Effort, LeftOut, NoHelp, Price,
+    Recovery,
 };
 pub use content::explanation::{
     Advice, Background, Burst, BurstWorkload, ChainCount, DegradedAnswers, End, Explanation,

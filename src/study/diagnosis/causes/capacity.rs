@@ -62,7 +62,7 @@ pub(super) const RULES: &[Rule] = &[
         K::Limit,
         "{at} is throttled by its CPU limit",
     )
-    .time("{at} under its CPU limit")
+    .time("{at} throttled by its CPU limit")
     .keys(CORE_KEYS)
     .besides(&[Case::crowd])
     .rows(rows::LOAD),

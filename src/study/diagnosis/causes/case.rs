@@ -105,9 +105,12 @@ impl<'a> Case<'a> {
             (Some(()), _) => Some("open connections".to_owned()),
             (None, call) => call.map(|call| format!("wait for `{}`", edge::target(call))),
         };
+        let mut called = self.view.record.series.edges.keys();
+        let is_never_called = |holder: &str| !called.any(|name| edge::target(name) == holder);
         // Where all requests are alike, it says nothing that they hold it.
         let (who, kinds) = match self.mechanism {
             Mechanism::Lock => ("transactions of", self.view.record.transactions.len()),
+            _ if first.is_some_and(is_never_called) => ("jobs of", usize::MAX),
             _ => ("requests for", self.view.endpoints_in_use(self.service())),
         };
         let who = match holders[..] {

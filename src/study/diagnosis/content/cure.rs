@@ -203,6 +203,9 @@ pub struct CureSearch {
     /// The changes of `--with` and of the model's `scenarios` that are no fixes, each with its `objection`.
     #[serde(default)]
     pub declined: Vec<Cure>,
+    /// The key that decides whether the SLOs are met; null if no fix meets them by one value.
+    #[serde(default)]
+    pub deciding: Option<DecidingSetting>,
     /// Usual remedies that do not help alone.
     pub no_help: Vec<NoHelp>,
     /// The number of changes that were run.
@@ -215,6 +218,21 @@ pub struct CureSearch {
     pub warnings: Vec<String>,
     /// Broken invariants of the simulation.
     pub violations: u64,
+}
+
+/// A key with whose other value the SLOs are met.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+pub struct DecidingSetting {
+    /// As `--set` takes it.
+    pub path: String,
+    /// Its value in the model, or `not set`.
+    pub value: String,
+    /// The file and line of the key, or of the block around it. Null after `--set`.
+    pub location: Option<String>,
+    /// The value with which the SLOs are met.
+    pub better: String,
+    /// The rank of that fix.
+    pub fix: u32,
 }
 
 /// The explained run without an event or a setting.

@@ -6,7 +6,8 @@ use crate::search::catalogue::{
     dependencies, surging,
 };
 use crate::trials::times::Times;
-use model::{Model, Part, Place, Scenario, ServiceId, Set, call_sites};
+use clock::Duration;
+use model::{Loaded, Model, Part, Place, Scenario, ServiceId, Set, call_sites};
 use std::collections::BTreeMap;
 
 const SURGE: f64 = 2.0;
@@ -14,6 +15,8 @@ const SURGE: f64 = 2.0;
 const OF_A_SERVICE: [Way; 4] = [Way::Refusing, Way::Silent, SLOW, Way::Failing(0.2)];
 const OF_AN_INSTANCE: [Way; 2] = [Way::Refusing, Way::Silent];
 const SLOW: Way = Way::Slow(5.0);
+/// A full garbage collection, which a hasty failure detector takes for a crash.
+const BRIEF_PAUSE: Duration = Duration::from_millis(600);
 
 /// So many faults of changed services are run however long that takes.
 const REQUIRED: usize = 12;
@@ -77,6 +80,30 @@ pub(super) fn cases(versions: &[Version<'_>; 2], scenarios: &[Scenario]) -> Vec<
         cases.push(case);
     }
     cases
+}
+
+/// The names and the sets of the faults that a change of one service must face.
+pub(crate) fn faults_of_service(loaded: &Loaded, service: ServiceId) -> Vec<(String, Vec<Set>)> {
+    let (model, stage) = (&loaded.model, Stage::of(loaded, Level::Peak));
+    let own = &model.services[service];
+    let instance = Place::Instance(service, if own.has_leader() { Place::LEADER } else { 0 });
+    let of_instance =
+        [Way::Silent, Way::Paused(Some(BRIEF_PAUSE))].map(|way| Entry::at(model, instance, way));
+    let of_service =
+        [SLOW, Way::Failing(0.2)].map(|way| Entry::at(model, Place::Service(service), way));
+    let of_instance = of_instance.into_iter().filter(|_| own.instances > 1);
+    Vec::from_iter(
+        of_instance
+            .chain(of_service)
+            .chain(surge(model))
+            .map(|entry| {
+                let length = stage.brief(model, Some(&entry));
+                (
+                    entry.label(),
+                    stage.passing(Some(&entry), stage.onset, length).sets(),
+                )
+            }),
+    )
 }
 
 /// The same fault for both models. The old one stays calm while a service fails that it does not have.

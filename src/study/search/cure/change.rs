@@ -95,6 +95,8 @@ pub(crate) struct Lever {
     pub(super) needs_lead: bool,
     /// Whether it moves a value that the file states, or a switch that the diagnosis names. These are wrong more often than others.
     pub(super) is_stated: bool,
+    /// If it moves one key: the value that this has in the model.
+    pub(super) today: Option<String>,
 }
 
 impl Lever {

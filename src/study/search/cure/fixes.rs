@@ -6,6 +6,7 @@ use super::change::{Lever, Standing};
 use super::decision::Decision;
 use super::ladder::HELPS;
 use super::leads::Leads;
+use super::other_faults::OtherFaults;
 use super::screen::Screen;
 use super::search::{Budget, Found, Search};
 use super::shortlist::{MAX_FIXES, Shortlist};
@@ -93,7 +94,7 @@ pub fn diagnose_and_cure(
     )
     .and_then(|()| decision.map_or_else(decide, Ok))
     .and_then(|decision| question.answer(decision, &diagnosis, &mut shortlist, &mut record));
-    let cures = shortlist.write(&mut record);
+    let cures = shortlist.write(loaded, &mut record);
     let fixes = shortlist.rows();
     let searched = searched.and_then(|is_needed| {
         blame::confirm(&mut diagnosis, (&bench, loaded), run, &fixes).map(|()| is_needed)
@@ -214,6 +215,11 @@ impl<'a> Question<'a> {
             .iter_mut()
             .for_each(|entry| trial.describe(entry));
         chosen?;
+        let mut elsewhere = OtherFaults::new(&trial);
+        for entry in &mut shortlist.finalists {
+            elsewhere.try_on(entry)?;
+        }
+        shortlist.demote_harmful();
         for at in shortlist.shown() {
             let fix = &mut shortlist.finalists[at].change;
             if fix.cure.holds {
@@ -231,12 +237,6 @@ impl<'a> Question<'a> {
         )?;
         if cost.is_cheap() {
             record.recoveries = outage::recoveries(&trial, run, &leads)?;
-        } else if !run.causes.events.is_empty() {
-            record.warnings.push(
-                "mitigations, such as a restart during the outage, were not tried, as the run has too many requests; \
-                 shorten `run.duration` to try them"
-                    .to_owned(),
-            );
         }
         Ok(true)
     }

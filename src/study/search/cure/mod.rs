@@ -4,7 +4,8 @@
 //! `remedies` the usual changes against a mechanism. `search` tries these first, by any measure of harm, and follows the bottleneck.
 //!
 //! For `explain`, `fixes` runs that search on a short `screen` of the incident. A `trial` puts what it finds to the one test of
-//! `trials::stress`. The `shortlist` proposes the finalists that `choose` ranks for the `table`.
+//! `trials::stress`. The `shortlist` proposes the finalists that `choose` ranks for the `table`, and `other_faults`
+//! finds their price in incidents that they were not made for.
 //! `reruns` shows what starts an incident, `blame` which
 //! setting decides it, and `outage` what ends it.
 
@@ -18,6 +19,7 @@ mod estimate;
 mod fixes;
 mod ladder;
 mod leads;
+mod other_faults;
 mod outage;
 mod price;
 mod remedies;

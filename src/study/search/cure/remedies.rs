@@ -189,7 +189,7 @@ pub(super) fn of(cue: Cue) -> &'static [Remedies] {
             WAITING_OUT, &[Apply(ThirdZone), Raise("instances")],
         ],
         M::Replication => &[&[Cut("replication"), Cut("lag"), Set("replication"), Apply(LocalCalls)]],
-        M::Transaction | M::Lock | M::InDoubt | M::Participant => &[&[Set("transaction"), Cut("transaction")], REDUNDANCY, &[Cut("compute")]],
+        M::Transaction | M::Lock | M::InDoubt | M::Participant => &[&[Apply(LockOrder), Set("transaction"), Cut("transaction")], REDUNDANCY, &[Cut("compute")]],
         M::Partition | M::Prefetch => &[CONSUMERS, HARDWARE, &[Apply(TimeLimit), Lower("prefetch")], LESS_WORK],
         M::Redelivery | M::Poison => &[&[Set("once"), Apply(DeadLetter)]],
         M::QueueFull => &[CONSUMERS, HARDWARE],

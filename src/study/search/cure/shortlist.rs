@@ -1,13 +1,14 @@
 //! Proposes the finalists among what a search has found, and picks the rows of the table from their ranking.
 
-use super::change::{Change, Lever};
+use super::change::{Change, Id, Lever};
 use super::screen::Screen;
 use super::search::Found;
 use super::trial::{Entry, Fix, Trial};
 use crate::StudyError;
-use crate::diagnosis::{Cure, CureOutcome, CureSearch, Effort};
+use crate::diagnosis::{Cure, CureOutcome, CureSearch, DecidingSetting, Effort};
 use crate::trials::ranking::Criterion;
 use itertools::Itertools;
+use model::Loaded;
 use std::collections::BTreeSet;
 
 /// The rows that the search may fill.
@@ -162,8 +163,45 @@ impl<'a> Shortlist<'a> {
         all.map(|at| &self.finalists[at].change).collect()
     }
 
+    /// Lets the fixes that meet the SLOs without a price under other faults go before those that have one.
+    pub(super) fn demote_harmful(&mut self) {
+        let is_harmless = |entry: &Entry<'_>| entry.change.is_enough() && !entry.change.does_harm;
+        if self.finalists.iter().any(is_harmless) {
+            self.finalists
+                .sort_by_key(|entry| entry.change.does_harm && entry.change.is_enough());
+        }
+    }
+
+    /// The key that the reruns show to decide: that of a fix which meets the SLOs by one value, and gives up no work for that.
+    fn deciding(&self, loaded: &Loaded) -> Option<DecidingSetting> {
+        let fixes = (1..)
+            .zip(self.rows())
+            .filter(|(_, fix)| fix.is_enough() && fix.regressions.is_empty());
+        let by_price =
+            fixes.sorted_by_key(|(_, fix)| (fix.hardware > 0.0, fix.cure.drawbacks.len()));
+        by_price.into_iter().find_map(|(rank, fix)| {
+            let ([step], [set]) = (&fix.change.0[..], &fix.change.sets()[..]) else {
+                return None;
+            };
+            let place = loaded
+                .sources
+                .warning(&set.path, "", None)
+                .location()
+                .clone();
+            Some(DecidingSetting {
+                path: set.path.clone(),
+                value: step.lever.today.clone()?,
+                location: (place.file != "--set")
+                    .then(|| format!("{}:{}", file_name(&place.file), place.line)),
+                better: set.value.clone(),
+                fix: rank,
+            })
+        })
+    }
+
     /// Fills the lists of a record, and returns the fixes that only change settings.
-    pub(super) fn write(&self, record: &mut CureSearch) -> Vec<Cure> {
+    pub(super) fn write(&self, loaded: &Loaded, record: &mut CureSearch) -> Vec<Cure> {
+        record.deciding = self.deciding(loaded);
         let shown = self.shown();
         let others = self
             .finalists
@@ -214,11 +252,16 @@ impl<'a> Shortlist<'a> {
     }
 }
 
+fn file_name(path: &str) -> &str {
+    path.rsplit(['/', '\\']).next().unwrap_or(path)
+}
+
 /// Whether a change moves all mechanisms that a `better` one moves, and at the same places. A value that the file states may be
-/// the wrong one, so only a change of the same value repeats that.
+/// the wrong one, so only a change of the same value repeats that. Nor does an amount repeat a switch.
 fn repeats(change: &Change, better: &Change) -> bool {
     let is_same = |own: &Lever, other: &Lever| {
         own.id.family() == other.id.family()
+            && (own.id == other.id || !matches!(own.id, Id::Set(_)))
             && (own.owner == other.owner
                 || own.places.iter().any(|place| other.places.contains(place)))
             && (!own.is_stated || other.paths().any(|path| own.paths().contains(&path)))

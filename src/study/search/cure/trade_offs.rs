@@ -11,9 +11,9 @@ use crate::search::overlap;
 use crate::trials::baseline::{TOLERANCE, percent};
 use crate::trials::quantity::written;
 use crate::trials::ranking::UNNOTICED;
-use crate::trials::regression::{Judge, Rules, Shift, regressions};
+use crate::trials::regression::{Judge, Regression, Rules, Shift, Worse, regressions};
 use crate::trials::variant::Variant;
-use model::{Dimension, Loaded, Model, Source, Workload, parse_quantity};
+use model::{Dimension, Loaded, Model, Source, Workload, has_disturbances, parse_quantity};
 
 /// Users wait longer if their p99 rises by this factor and by these milliseconds.
 const LONGER_FACTOR: f64 = 2.0;
@@ -27,6 +27,18 @@ const UNFINISHED_RELEASE: &str = "a release does not reach all instances within 
 const BEYOND_THE_RUN: &str =
     "its time is longer than the run, which cannot show what happens after it";
 
+/// The work that a change loses or degrades. Without a fault, users feel that all year, so less of it counts.
+pub(super) fn lost_or_degraded(today: &Variant<'_>, changed: &Variant<'_>) -> Vec<Regression> {
+    let rules = if has_disturbances(&today.model) {
+        Rules::AS_WRITTEN
+    } else {
+        Rules::WITHOUT_FAULTS
+    };
+    let mut all = regressions(today, changed, rules);
+    all.retain(|worse| worse.kind != Worse::MissedSlo);
+    all
+}
+
 /// What the runs with a change show against those of today.
 pub(crate) fn measured(today: &Variant<'_>, changed: &Variant<'_>) -> Vec<String> {
     let (model, mut all) = (&today.model, Vec::new());
@@ -38,7 +50,7 @@ pub(crate) fn measured(today: &Variant<'_>, changed: &Variant<'_>) -> Vec<String
         Some((shift.before, shift.after))
     };
     all.extend(
-        regressions(today, changed, Rules::AS_WRITTEN)
+        lost_or_degraded(today, changed)
             .iter()
             .map(ToString::to_string),
     );

@@ -20,6 +20,7 @@ use crate::trials::conditions::Conditions;
 use crate::trials::effort::Effort;
 use crate::trials::incident::{EVENTS_OF_ASSUMPTIONS, RunCost};
 use crate::trials::outcome::Outcome;
+use crate::trials::regression::Regression;
 use crate::trials::stress::{EXPLODES, Row, StressTest, lasting_harm, of_slos, slower};
 use crate::trials::variant::Variant;
 use itertools::{Itertools, chain};
@@ -28,6 +29,8 @@ use stats::Summary;
 
 /// If fresh seeds need more than those of the search, so many larger amounts are tried.
 const MAX_CLIMBS: usize = 3;
+/// A change that misses an SLO on average gets up to so many runs to show that clearly.
+const RUNS_FOR_A_MISS: u32 = 4;
 /// With this margin, or in a long run, a larger amount is not worth the certainty that it may bring.
 const AMPLE_MARGIN: f64 = 0.5;
 /// A change that is not enough must leave less than this share of the gap to an SLO.
@@ -45,6 +48,10 @@ pub(super) struct Fix {
     pub(super) irrelevance: f64,
     /// Why it may only put the failure off.
     fails_later: Option<String>,
+    /// Whether it breaks an SLO or does lasting harm under another fault of the part that it changes.
+    pub(super) does_harm: bool,
+    /// The work that it loses or degrades in the incident.
+    pub(super) regressions: Vec<Regression>,
 }
 
 /// A fix with its runs under each condition.
@@ -187,6 +194,8 @@ impl<'a> Trial<'a> {
                 hardware,
                 irrelevance,
                 fails_later,
+                does_harm: false,
+                regressions: Vec::new(),
             },
             row,
         );
@@ -271,9 +280,13 @@ impl<'a> Trial<'a> {
         let outcome =
             self.bench
                 .test(&change.sets_without_luck(), &Conditions::default(), effort)?;
-        let Some(outcome) = outcome.filter(|outcome| outcome.variant.is_finished()) else {
+        let Some(mut outcome) = outcome.filter(|outcome| outcome.variant.is_finished()) else {
             return Ok(None);
         };
+        // Two runs leave even a wide miss in doubt.
+        if !outcome.judgement.holds() {
+            self.bench.settle_misses(&mut outcome, RUNS_FOR_A_MISS)?;
+        }
         let fails_later = self
             .cost
             .test_longer(&self.bench, &outcome)?
@@ -366,6 +379,7 @@ impl<'a> Trial<'a> {
         let degraded =
             [&today.variant, variant].map(|runs| runs.share(Figure::Degraded).unwrap_or(0.0));
         let is_given = change.levers().any(|lever| lever.id == Id::Given);
+        fix.regressions = trade_offs::lost_or_degraded(&today.variant, variant);
         fix.cure = Cure {
             change: change.words(),
             ids: change

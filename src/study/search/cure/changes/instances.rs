@@ -24,7 +24,7 @@ pub(super) fn scale(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
         Scheduling::Fcfs => ladder(workers, MORE_HARDWARE, |new| {
             edit(
                 "scale",
-                format!("from {workers} to {new} cores, each with a worker"),
+                format!("from {workers} to {new} workers, each with a core"),
                 [site.set("workers", new)],
             )
         }),

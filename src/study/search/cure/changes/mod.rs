@@ -11,6 +11,7 @@ mod eureka;
 mod instances;
 mod kafka;
 mod keys;
+mod order;
 mod owner;
 mod queues;
 mod relations;
@@ -116,6 +117,7 @@ catalogue! { site;
     Bulkhead = "bulkhead", Setting, Part::Calls(calls) => calls::bulkhead(site, calls);
     Pacing = "pacing", Setting, Part::Calls(calls) => calls::pacing(site, calls);
     CallsPerKey = "calls_per_key", Setting, Part::Calls(_) => calls::limit_per_key(site);
+    LayerOrder = "layer_order", Setting, Part::Calls(_) => order::layers(site);
     FailFast = "fail_fast", Code, Part::Calls(calls) => calls::fail_fast(site, calls);
     Fallback = "fallback", Code, Part::Calls(calls) => calls::fallback(site, calls);
 
@@ -133,6 +135,7 @@ catalogue! { site;
     ShorterHold = "shorter_hold", Code, Part::Endpoint(own) => steps::shorter_holds(site, *own);
     ReuseConnection = "reuse_connection", Code, Part::Endpoint(_) => steps::reused_connections(site);
 
+    LockOrder = "lock_order", Code, Part::Endpoint(_) => order::participants(site);
     SingleWriter = "single_writer", Code, Part::Endpoint(own) => steps::single_writer(site, *own);
     RedeliveryBackoff = "redelivery_backoff", Setting, Part::Queue(id) => queues::backoff(site, *id);
     QueueFirst = "queue_first", Setting, Part::Queue(queue) => queues::read_first(site, *queue);

@@ -44,7 +44,10 @@ pub(super) fn backoff(site: &Site<'_>, id: QueueId) -> Option<Lever> {
 pub(super) fn dead_letters(site: &Site<'_>, id: QueueId) -> Option<Lever> {
     let lost = format!("slo.{}.lost", site.owner.path);
     let after = |count| {
-        let sets = [site.set("max_deliveries", count), Set::new(&lost, "100%")];
+        let mut sets = vec![site.set("max_deliveries", count), Set::new(&lost, "100%")];
+        sets.extend(
+            (!site.model.queues[id].count_rejected).then(|| site.set("count_rejected", true)),
+        );
         edit(
             "let",
             format!("dead-letter a message after delivery {count}"),

@@ -24,11 +24,10 @@ pub(super) const CUTS: &[f64] = &[0.75, 0.5, 0.25, 0.1];
 /// More attempts would only wait for a fault to end.
 const MAX_ATTEMPTS: f64 = 6.0;
 /// The choices that give up a guarantee, which no run need miss.
-const UNPROTECTED: [(&str, &str); 4] = [
+const UNPROTECTED: [(&str, &str); 3] = [
     ("once", "false"),
     ("producer.idempotent", "false"),
     ("replication.pre_vote", "false"),
-    ("replication.reads", "any"),
 ];
 /// The first amount gives this much more than the measured demand, and at least the second factor.
 const PROBE: (f64, f64) = (1.3, 2.0);
@@ -224,6 +223,10 @@ fn moves(site: &Site<'_>, setting: &Setting) -> Vec<Lever> {
         lever.needs_lead |= !is_stated && is_raise && *role == Role::Threshold;
         levers.push(lever);
     }
+    for lever in &mut levers {
+        let today = value.as_ref().or(setting.schema.get("default"));
+        lever.today = Some(today.map_or("not set".to_owned(), yaml));
+    }
     levers
 }
 
@@ -351,6 +354,9 @@ fn allowed(site: &Site<'_>, mut lever: Lever) -> Option<Lever> {
         {
             lever = super::eureka::shared(model, *id, &key, lever);
         }
+        (Part::Service(_), "replication.reads") if word == "any" => {
+            lever = lever.but(Caveat::Assumes("a read may return older data"));
+        }
         // These belong to recipes.
         (Part::Service(_), "cores") => return None,
         (Part::Service(id), "instances") if model.services[*id].autoscale.is_some() => return None,
@@ -421,6 +427,17 @@ fn allowed(site: &Site<'_>, mut lever: Lever) -> Option<Lever> {
         }
         // A model writes a full disk in the same way as a switch.
         (Part::Endpoint(_), "above" | "below") => {
+            // A guard that its variable cannot reach is switched off.
+            let step = lever.paths().next()?.rsplit_once('.')?.0.to_owned();
+            let name = site.loaded.sources.value(&format!("{step}.if"));
+            let variable = model
+                .variables
+                .iter()
+                .find(|it| Some(&it.name) == name.as_ref());
+            let max = variable.map_or(f64::INFINITY, |it| it.max);
+            lever
+                .rungs
+                .retain(|edit| key == "below" || amount(edit) < max);
             lever = lever.but(Caveat::Assumes(
                 "this value is yours to choose, and no limit of the machine",
             ));
