@@ -10,7 +10,7 @@ permissions:
   contents: read
 
 env:
-  RUSTUP_TOOLCHAIN: "1.95"
+  RUSTUP_TOOLCHAIN: "1.100"
 
 jobs:
   engine:
@@ -43,7 +43,7 @@ jobs:
       - run: git config --global core.symlinks true && git config --global core.autocrlf false
       - uses: actions/checkout@v6
       - uses: actions/setup-python@v6
-        with: {python-version: "3.10"}
+        with: {python-version: "3.15"}
       - uses: actions/download-artifact@v7
         with: {name: engine, path: target/web}
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal

@@ -50,7 +50,7 @@ class Stack:
     rate: float = 0
     """Of the requests that are sent to it. Those of a backend come through its proxy."""
     variables: dict[str, str] = field(default_factory=dict)
-    backend: "Stack | None" = None
+    backend: Stack | None = None
 
 
 def opentelemetry(name: str, port: int, command: str, rate: float) -> Stack:
@@ -152,7 +152,7 @@ class Recording:
     duration_s: int
 
     @staticmethod
-    def plan(stack: Stack, out: Path, earliest: float, duration_s: int) -> "Recording":
+    def plan(stack: Stack, out: Path, earliest: float, duration_s: int) -> Recording:
         (series,) = data("query", query=f'timestamp(up{{job="{stack.name}"}})')["result"]
         start = earliest + (float(series["value"][1]) - earliest) % INTERVAL_S
         return Recording(stack, out / stack.name, start, duration_s)

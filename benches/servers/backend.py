@@ -59,7 +59,7 @@ class Backend:
                 writer.write(f"{line}\r\nContent-Length: 0\r\n\r\n".encode())
                 if b"connection: close" in head.lower():
                     break
-        except (asyncio.IncompleteReadError, ConnectionError):
+        except asyncio.IncompleteReadError, ConnectionError:
             pass  # The client has closed the connection.
         finally:
             writer.close()

@@ -63,7 +63,7 @@ class Agent:
         self.ports = {use: next(ports) for use in ("http", "serf_lan", "server")}
         self.api, self.address = Api(self.ports["http"]), f"127.0.0.1:{self.ports['server']}"
 
-    def configure(self, settings: Tree, servers: list["Agent"]) -> None:
+    def configure(self, settings: Tree, servers: list[Agent]) -> None:
         own: Tree = {
             "node_name": self.name,
             "data_dir": self.name,

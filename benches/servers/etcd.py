@@ -81,7 +81,7 @@ async def measure(number: int) -> Figures:
                 key = base64.b64encode(b"%d" % random.randrange(1000)).decode()
                 try:
                     await post(port, "/v3/kv/put", {"key": key, "value": key})
-                except (ConnectionRefusedError, ConnectionResetError):
+                except ConnectionRefusedError, ConnectionResetError:
                     continue
                 return "ok"
         return "unavailable"

@@ -38,7 +38,7 @@ async def measure(number: int) -> Figures:
         factor = f"CASE WHEN {begins} BETWEEN {slow} AND {slow + 20} THEN 2.5 ELSE 1 END"
         try:
             await connection.execute(f"SELECT pg_sleep({seconds} * {factor})")
-        except (asyncpg.PostgresError, asyncpg.InterfaceError):
+        except asyncpg.PostgresError, asyncpg.InterfaceError:
             connection.terminate()
             return "query_wait_timeout"
         free.append(connection)

@@ -95,7 +95,7 @@ class Pod:
                 await connection.exec_driver_sql("INSERT INTO notes VALUES (1)")
         except DBAPIError as error:
             return "read-only" if is_read_only(error.orig) else "broken"
-        except (asyncpg.PostgresError, asyncpg.InterfaceError):
+        except asyncpg.PostgresError, asyncpg.InterfaceError:
             return "not ready"
         return "ok"
 

@@ -128,7 +128,7 @@ impl Stream {
     pub fn new(key: u64) -> Self {
         let mut source = Keyed::new(key);
         let mut seed = [0; 32];
-        for word in seed.chunks_exact_mut(8) {
+        for word in seed.as_chunks_mut::<8>().0 {
             word.copy_from_slice(&source.next_u64().to_le_bytes());
         }
         Self(Xoshiro256PlusPlus::from_seed(seed))

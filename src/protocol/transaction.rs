@@ -54,11 +54,11 @@ pub(crate) fn positive(name: &'static str, interval: Duration) -> Result<(), Con
 }
 
 /// A list with an entry for each site or step of a transaction. Those of most transactions need no allocation.
-pub(crate) type Few<T> = smallvec::SmallVec<[T; 4]>;
+pub(crate) type Few<T> = smallvec::SmallVec<T, 4>;
 
 /// The sites in order, each once.
 pub(crate) fn distinct(sites: &[Site]) -> Few<Site> {
-    let mut sites = Few::from_slice(sites);
+    let mut sites = Few::from(sites);
     sites.sort_unstable();
     sites.dedup();
     sites

@@ -68,7 +68,7 @@ pub(crate) struct Write {
 /// The log of an instance, and the forced writes.
 #[derive(Debug, Default)]
 pub(crate) struct Disk {
-    log: OrderedMap<Txn, SmallVec<[(u64, Record); 2]>>,
+    log: OrderedMap<Txn, SmallVec<(u64, Record), 2>>,
     next: u64,
     /// Records before this position are stable.
     stable: u64,

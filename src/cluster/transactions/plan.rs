@@ -181,7 +181,7 @@ impl Plan {
         let Some((keys, each)) = own.or(self.keys.as_ref()) else {
             return match origin.key {
                 NO_KEY => Few::new(),
-                key => Few::from_slice(&[key]),
+                key => Few::from(&[key]),
             };
         };
         let mut bits = Keyed::new(Keyed::child(key ^ purpose::KEYS, part));

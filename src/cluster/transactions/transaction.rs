@@ -19,7 +19,7 @@ use smallvec::SmallVec;
 use std::ops::{Index, IndexMut};
 
 /// A list that needs no allocation in most transactions.
-pub(crate) type Few<T> = SmallVec<[T; 4]>;
+pub(crate) type Few<T> = SmallVec<T, 4>;
 
 /// The site of a participant that has not begun its work, unless that is chosen beforehand.
 pub(super) const NOWHERE: Site = Site(NONE);

@@ -136,7 +136,7 @@ impl Record {
                     )
                 })),
                 "values" if rest.is_ascii() => {
-                    let sums = rest.as_bytes().chunks_exact(LETTERS);
+                    let sums = rest.as_bytes().as_chunks::<LETTERS>().0.iter();
                     record
                         .sums
                         .extend(sums.map(|it| String::from_utf8_lossy(it).into()));

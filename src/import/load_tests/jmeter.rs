@@ -241,14 +241,14 @@ pub(super) fn xml(content: &mut dyn BufRead) -> Result<Log, ParseError> {
         };
         let pieces = Vec::from_iter(tag.split('"'));
         let attribute = |name: &str| {
-            let is_it = |pair: &&[&str]| {
+            let is_it = |pair: &&[&str; 2]| {
                 pair[0]
                     .split_whitespace()
                     .last()
                     .and_then(|it| it.strip_suffix('='))
                     == Some(name)
             };
-            pieces.chunks_exact(2).find(is_it).map(|pair| pair[1])
+            pieces.as_chunks::<2>().0.iter().find(is_it).map(|pair| pair[1])
         };
         let number = |name: &str| {
             attribute(name)?

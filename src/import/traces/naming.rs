@@ -76,11 +76,11 @@ fn queue_names(requests: &Requests, names: &Names) -> BTreeMap<Name, String> {
     for queue in requests.deliveries.dead_letters.keys() {
         seen.entry(*queue).or_default()[0] = true;
     }
-    for (queue, _) in requests.consumers.iter() {
+    for queue in requests.consumers.keys() {
         seen.entry(*queue).or_default()[1] = true;
     }
     let mut all: BTreeMap<Name, String> = BTreeMap::new();
-    for (queue, _) in seen.iter() {
+    for queue in seen.keys() {
         all.insert(*queue, names::service(names.text(*queue)));
     }
     let alone = |side: [bool; 2]| {

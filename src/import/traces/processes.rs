@@ -111,7 +111,7 @@ impl Processes {
     /// The most hosts and ports that served at the same time, and how many there were in all.
     pub(super) fn addresses(&self) -> (u32, usize) {
         let mut lifetimes: BTreeMap<Instance, Option<[u64; 2]>> = BTreeMap::new();
-        for (_, (instance, occupancy)) in self.all.iter() {
+        for (instance, occupancy) in self.all.values() {
             let [start, end] = occupancy.lifetime();
             let known = lifetimes
                 .entry(*instance)

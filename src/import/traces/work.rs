@@ -341,7 +341,7 @@ impl Work {
                     cores.saturating_mul(hidden),
                 ));
             }
-            for (place, _) in pieces.iter() {
+            for place in pieces.keys() {
                 self.lost_at.insert(
                     *place,
                     keys.partition_point(|key| *key < instance_of(place)),

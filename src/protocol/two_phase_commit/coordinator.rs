@@ -235,7 +235,7 @@ impl Coordinator {
     fn committed(&mut self, now: Instant, txn: Txn, yes: &[Site], out: &mut Vec<Action>) {
         out.push(Action::Decided(txn, Outcome::Commit));
         self.send_commit(now, txn, yes, out);
-        let unacknowledged = Few::from_slice(yes);
+        let unacknowledged = Few::from(yes);
         self.txns.insert(txn, State::Committed { unacknowledged });
     }
 

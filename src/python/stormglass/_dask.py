@@ -45,7 +45,7 @@ _COUNT_THREADS_S = 2.0
 
 def spread(
     client: Any, batches: _native.Batches, policies: Policies, revision: str
-) -> Generator[int, None, None]:
+) -> Generator[int]:
     """Runs and stores all cells. Gives the number of finished ones several times a second."""
     if not batches:
         return
@@ -83,7 +83,7 @@ def spread(
             future.release()
 
 
-def spread_at(address: str, batches: _native.Batches) -> Generator[int, None, None]:
+def spread_at(address: str, batches: _native.Batches) -> Generator[int]:
     """`spread` for the command."""
     if not batches:
         return

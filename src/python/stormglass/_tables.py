@@ -47,7 +47,7 @@ def typed(name: str, values: list[str]) -> list[Any]:
         for read in (float,) if name in _FLOATS else (int, float, _FLAGS.__getitem__):
             try:
                 return [read(value) if value else None for value in values]
-            except (ValueError, KeyError):
+            except ValueError, KeyError:
                 continue
     return values
 

@@ -250,7 +250,7 @@ impl Answered {
         let thresholds = ranges
             .flat_map(|it| &it.depends)
             .flat_map(|it| &it.depends_on);
-        let paths = quoted(&Vec::from_iter(thresholds.map(|it| &it.path).unique()), 2)?;
+        let paths = quoted(Vec::from_iter(thresholds.map(|it| &it.path).unique()), 2)?;
         Some(format!(
             "Some results depend on what is assumed for {paths}; see the appendix."
         ))
@@ -337,7 +337,7 @@ pub fn decision_files(stored: &Answered, shown: &Answered) -> Result<Vec<File>, 
         table
             .scenarios
             .iter()
-            .map(|row| (Some(&*row.name).filter(|_| !is_single), &row.comparison)),
+            .map(|row| ((!is_single).then_some(&*row.name), &row.comparison)),
     );
     let names = Vec::from_iter(
         rows.iter()

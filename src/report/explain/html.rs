@@ -10,7 +10,7 @@ use crate::media::html::prose;
 use crate::style::Tone;
 use crate::units::{clock, count};
 use crate::words::capital;
-use maud::{Markup, html};
+use maud::{Html, html};
 use study::explain::{Burst, Explanation};
 use study::record::RunRecord;
 use study::{Diagnosis, explain_and_diagnose};
@@ -19,14 +19,14 @@ use study::{Diagnosis, explain_and_diagnose};
 const MAX_CHAINS: usize = 5;
 
 /// The explanation of a run, and where to get its cures.
-pub(crate) fn draw(record: &RunRecord) -> Option<Markup> {
+pub(crate) fn draw(record: &RunRecord) -> Option<Html> {
     let hint = "`stormglass explain` tests fixes, and shows those that help.";
     let (explanation, diagnosis) = explain_and_diagnose(record);
     Some(html! { (of(&explanation, &diagnosis)?) p.about { (prose(hint)) } })
 }
 
 /// `None` if every request got a full answer, and nothing else is wrong.
-pub(crate) fn of(it: &Explanation, diagnosis: &Diagnosis) -> Option<Markup> {
+pub(crate) fn of(it: &Explanation, diagnosis: &Diagnosis) -> Option<Html> {
     if diagnosis.incidents.is_empty()
         && it.background.failed == 0
         && it.degraded.is_none()
@@ -59,7 +59,7 @@ pub(crate) fn of(it: &Explanation, diagnosis: &Diagnosis) -> Option<Markup> {
     })
 }
 
-fn burst(burst: &Burst, at: usize, origins: &[(&str, String)]) -> Markup {
+fn burst(burst: &Burst, at: usize, origins: &[(&str, String)]) -> Html {
     html! {
         h3 { (title(burst)) }
         dl.why {
@@ -89,7 +89,7 @@ fn burst(burst: &Burst, at: usize, origins: &[(&str, String)]) -> Markup {
 }
 
 /// The affected services and workloads, in order of time.
-fn impact(burst: &Burst, at: usize) -> Markup {
+fn impact(burst: &Burst, at: usize) -> Html {
     let kind = |is_workload| if is_workload { "workload" } else { "service" };
     Table::of(&burst.impact)
         .id(&format!("blast-{at}"))
@@ -104,7 +104,7 @@ fn impact(burst: &Burst, at: usize) -> Markup {
         .markup()
 }
 
-fn chains(burst: &Burst, at: usize) -> Markup {
+fn chains(burst: &Burst, at: usize) -> Html {
     let table = Table::of(&burst.chains)
         .id(&format!("chains-{at}"))
         .column("failed", |chain| Cell::count(chain.failed))

@@ -4,10 +4,10 @@ use super::{slides, summary, words};
 use crate::media::document::Document;
 use crate::media::html::{notes, prose};
 use crate::words::capital;
-use maud::{Markup, html};
+use maud::{Html, html};
 use study::review::Review;
 
-pub(super) fn draw(record: &Review) -> Markup {
+pub(super) fn draw(record: &Review) -> Html {
     let (tone, headline) = summary::headline(record);
     let lacks = summary::lacks(record).map(|line| format!("{}: see Assumptions.", capital(&line)));
     let decision = slides::decision::in_full(record);

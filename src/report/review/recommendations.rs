@@ -11,7 +11,7 @@ use crate::sections::advice::{DIFF, PATCH};
 
 use crate::units::listed;
 use crate::words::capital;
-use maud::{Markup, html};
+use maud::{Html, html};
 use study::advice::Advice;
 use study::review::{Concern, Recommendation, Review, Together};
 
@@ -54,7 +54,7 @@ pub(super) fn write(record: &Review, doc: &mut Document) {
         .section("Also tried", doc);
 }
 
-fn recommendation(record: &Review, it: &Recommendation) -> Markup {
+fn recommendation(record: &Review, it: &Recommendation) -> Html {
     let not_if = it.not_if.iter().map(|sets| format!("`{sets}`"));
     let not_if = listed(not_if, usize::MAX, ", or ");
 
@@ -74,7 +74,7 @@ fn recommendation(record: &Review, it: &Recommendation) -> Markup {
     } }
 }
 
-fn advice(advice: &Advice) -> Markup {
+fn advice(advice: &Advice) -> Html {
     let export = advice.export.as_ref();
     let lines = export.into_iter().flat_map(crate::sections::advice::lines);
     let lines = Vec::from_iter(lines.map(|(name, _, text)| format!("{name}: {text}")));

@@ -5,7 +5,7 @@ use crate::style::{Style, Tone};
 use crate::units::amount::Amount;
 use crate::units::{NOTHING, figure, listed, load, only_if, plural};
 use crate::words::metric::metric;
-use maud::Markup;
+use maud::Html;
 use study::assumptions::{AssumedValue, Dependence, FigureRange, Ranges, Subject, Threshold};
 use study::capacity::{Capacity, Case};
 use study::compare::{Comparison, Difference};
@@ -155,7 +155,7 @@ pub(crate) fn write_brief(ranges: Option<&Ranges>, most: usize, doc: &mut Docume
 }
 
 /// The section on assumptions for a report that has its own layout.
-pub(crate) fn draw(ranges: Option<&Ranges>) -> Markup {
+pub(crate) fn draw(ranges: Option<&Ranges>) -> Html {
     Document::write(|doc| write(ranges, doc)).markup()
 }
 

@@ -17,7 +17,7 @@ use crate::media::html::plot::Plots;
 use crate::media::html::topology;
 use crate::run::html::{snapshot, verdict};
 use diagnosis::Callout;
-use maud::{Markup, html};
+use maud::{Html, html};
 use serde::Serialize;
 use std::collections::BTreeMap;
 use study::explain_and_diagnose;
@@ -27,18 +27,18 @@ use timeline::Timeline;
 /// The longest note that a page puts into a box.
 const NOTE: &str = "100 % util. · 12,300 queued";
 
-/// A run, for a page. Markup is HTML in which all names are escaped.
+/// A run, for a page. Html is HTML in which all names are escaped.
 #[derive(Clone, Debug, Serialize)]
 pub struct View {
     fingerprint: String,
     replications: u32,
-    /// Markup: the verdict, the main figures and the warnings.
+    /// Html: the verdict, the main figures and the warnings.
     verdict: String,
-    /// Markup: the charts over time.
+    /// Html: the charts over time.
     charts: String,
     /// The data of these charts.
     plots: serde_json::Value,
-    /// Markup: why requests failed; empty if none did.
+    /// Html: why requests failed; empty if none did.
     why: String,
     /// The worst trouble; `None` if there is none.
     diagnosis: Option<Callout>,
@@ -71,7 +71,7 @@ impl View {
             charts: charts.into_string(),
             plots: serde_json::from_str(&plots.data()).expect("the data of plots is JSON"),
             why: explain::html::of(&explanation, &found)
-                .map(Markup::into_string)
+                .map(Html::into_string)
                 .unwrap_or_default(),
             needs_cure: snapshot::missed(record).next().is_some()
                 || record.slo.is_empty() && diagnosis.is_some(),

@@ -305,7 +305,7 @@ fn node_series(model: &Model, cores: f64, rows: &[NodeUse], seconds: &[f64]) -> 
     for (window, row) in rows.iter().enumerate() {
         // The use by services is read at events, so a window without any has the shares of the one before.
         let all: u128 = row.by_service.values().sum();
-        last = Some((row, all)).filter(|_| all > 0).or(last);
+        last = (all > 0).then_some((row, all)).or(last);
         let Some((row, all)) = last else { continue };
         for (&service, &used) in row.by_service.iter().filter(|it| *it.1 > 0) {
             let shares = services

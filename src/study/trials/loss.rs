@@ -132,7 +132,7 @@ impl FromStr for Loss {
     fn from_str(text: &str) -> Result<Self, String> {
         let part = |part: &str| {
             let (kind, name) = part.trim().split_once(':')?;
-            Some((kind.parse().ok()?, name.to_owned())).filter(|_| !name.is_empty())
+            (!name.is_empty()).then_some((kind.parse().ok()?, name.to_owned()))
         };
         let parts: Option<Vec<_>> = text.split(',').map(part).collect();
         let parts = parts.ok_or_else(|| {

@@ -365,14 +365,14 @@ impl<'a> Ticker<'a> {
 
 /// Saturates: ten thousand replications of ten years each leave the range of nanoseconds.
 fn add(sum: &AtomicU64, time: Duration) {
-    let _ = sum.fetch_update(Relaxed, Relaxed, |ns| {
+    let _ = sum.try_update(Relaxed, Relaxed, |ns| {
         Some(ns.saturating_add(time.as_nanos()))
     });
 }
 
 /// Subtracts as much of the time as there is, and returns that.
 fn take(sum: &AtomicU64, time: Duration) -> Duration {
-    let (Ok(had) | Err(had)) = sum.fetch_update(Relaxed, Relaxed, |ns| {
+    let (Ok(had) | Err(had)) = sum.try_update(Relaxed, Relaxed, |ns| {
         Some(ns.saturating_sub(time.as_nanos()))
     });
     time.min(Duration::from_nanos(had))

@@ -260,8 +260,9 @@ fn an_option_names_the_same_call_in_each_scenario() {
     assert_eq!([availability("five"), availability("bounded")], [1.0, 0.0]);
 }
 
-/// The value of each control, after its part and its label.
-type Values = BTreeMap<(String, String), String>;
+/// A control, by its part and its label.
+type Field = (String, String);
+type Values = BTreeMap<Field, String>;
 
 /// A page as a user sees it, with one entry or the model selected.
 struct Page {
@@ -359,7 +360,7 @@ impl Dice {
     }
 
     /// What a user may do on this page: an id, a value, and the control that must then show that value.
-    fn change(&mut self, page: &Page) -> Option<(String, String, Option<(String, String)>)> {
+    fn change(&mut self, page: &Page) -> Option<(String, String, Option<Field>)> {
         let services =
             Vec::from_iter(items(&page.outline["nodes"]).filter(|it| it["kind"] == "service"));
         let [one, other] = [(); 2].map(|()| {

@@ -156,16 +156,16 @@ fn documents(text: &str) -> Vec<Value> {
     for event in Parser::new_from_str(text) {
         let (event, _) = event.unwrap_or_else(|error| panic!("{error}"));
         let mut value = match event {
-            Event::Scalar(text, ..) => Value::String(text.into_owned()),
-            Event::SequenceStart(..) => {
+            Event::Scalar { value: text, .. } => Value::String(text.into_owned()),
+            Event::SequenceStart { .. } => {
                 open.push((Value::Array(Vec::new()), None));
                 continue;
             }
-            Event::MappingStart(..) => {
+            Event::MappingStart { .. } => {
                 open.push((Value::Object(serde_json::Map::new()), None));
                 continue;
             }
-            Event::SequenceEnd | Event::MappingEnd => open.pop().unwrap().0,
+            Event::SequenceEnd { .. } | Event::MappingEnd { .. } => open.pop().unwrap().0,
             _ => continue,
         };
         match open.last_mut() {

@@ -87,7 +87,7 @@ pub(super) struct Profiler {
     settled: Instant,
     samples: Vec<Sample>,
     /// The positions of the samples of what has not ended.
-    open: BTreeMap<Sampled, SmallVec<[u32; 2]>>,
+    open: BTreeMap<Sampled, SmallVec<u32, 2>>,
     /// By queue: why a delivery has failed last.
     failed_deliveries: BTreeMap<u32, ChainId>,
     /// By queue and cause.
@@ -217,7 +217,7 @@ impl Core {
             let calls = open
                 .strided(skipped, stride)
                 .map(|slot| CallId::from(slot as u32));
-            for call in SmallVec::<[_; SAMPLES_PER_SUBJECT]>::from_iter(calls) {
+            for call in SmallVec::<_, SAMPLES_PER_SUBJECT>::from_iter(calls) {
                 let chain = self.find_cause(|tracker, core| tracker.attempts_cause(core, call, 0));
                 let sampled = (Subject::Workload(workload as u32), Sampled::Request(call));
                 self.calls[call].is_sampled = true;

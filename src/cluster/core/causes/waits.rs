@@ -309,7 +309,7 @@ impl CauseTracker {
             is_down && instance.is_current
         });
         let causes = down.map(|id| self.why_down(core, id));
-        let mut counts = SmallVec::<[(RootCause, u32); 4]>::new();
+        let mut counts = SmallVec::<(RootCause, u32), 4>::new();
         for why in causes.filter(|why| *why != RootCause::Nothing) {
             match counts.iter_mut().find(|it| it.0 == why) {
                 Some((_, count)) => *count += 1,

@@ -21,7 +21,7 @@ pub(crate) struct DirtyWrite {
 #[derive(Debug)]
 pub(crate) struct DirtyKeys {
     /// By service and key: the sagas that have changed it, the latest last. Unchanged keys have no entry.
-    keys: Vec<OrderedMap<u32, SmallVec<[DirtyWrite; 1]>>>,
+    keys: Vec<OrderedMap<u32, SmallVec<DirtyWrite, 1>>>,
     count: usize,
 }
 

@@ -9,14 +9,14 @@ pub(crate) fn parse(text: &str) -> Value {
     for event in Parser::new_from_str(text) {
         let (event, _) = event.unwrap_or_else(|error| panic!("{error}\n{text}"));
         let value = match event {
-            Event::Scalar(word, ..) if word == "null" => Value::Null,
-            Event::Scalar(word, ..) => Value::from(&*word),
-            Event::SequenceStart(..) | Event::MappingStart(..) => {
+            Event::Scalar { value: word, .. } if word == "null" => Value::Null,
+            Event::Scalar { value: word, .. } => Value::from(&*word),
+            Event::SequenceStart { .. } | Event::MappingStart { .. } => {
                 open.push(Vec::new());
                 continue;
             }
-            Event::SequenceEnd => Value::Array(open.pop().unwrap()),
-            Event::MappingEnd => {
+            Event::SequenceEnd { .. } => Value::Array(open.pop().unwrap()),
+            Event::MappingEnd { .. } => {
                 let (mut parts, mut map) = (open.pop().unwrap().into_iter(), Map::new());
                 while let (Some(key), Some(value)) = (parts.next(), parts.next()) {
                     map.insert(flow(&key), value);

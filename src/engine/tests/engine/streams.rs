@@ -101,7 +101,7 @@ fn neighbouring_requests_fill_the_square_evenly() {
     for draw in 0..4 {
         let draws = across(200_001, draw);
         let mut cells = vec![0; 32 * 32];
-        for pair in draws.chunks_exact(2) {
+        for pair in draws.as_chunks::<2>().0 {
             let cell = |u: f64| (u * 32.0) as usize;
             cells[cell(pair[0]) * 32 + cell(pair[1])] += 1;
         }

@@ -270,7 +270,7 @@ impl Filters {
         let mut retry_of_writes = None;
         if let Some(retry) = self.retry.filter(|retry| retry.on != Outcomes::NONE) {
             let once = Sourced::new("retry: {attempts: 1}".to_owned(), retry.origin.clone());
-            retry_of_writes = Some(once).filter(|_| !retry.repeats_writes);
+            retry_of_writes = (!retry.repeats_writes).then_some(once);
             let text = format!("retry: {}", retry.keys.with("retry_on", retry.on));
             self.settings.add(Slot::Retry, text, retry.origin);
         }

@@ -40,7 +40,7 @@ impl WrittenValue {
             Some((event, span.byte_range()?))
         });
         let is_start =
-            |event: &Event<'_>| matches!(event, Event::StreamStart | Event::DocumentStart(..));
+            |event: &Event<'_>| matches!(event, Event::StreamStart { .. } | Event::DocumentStart { .. });
         let events: Box<Events<'_>> = Box::new(events.filter(move |(event, _)| !is_start(event)));
         Self::read(text, &mut events.peekable(), &mut BTreeMap::new())
     }
@@ -51,21 +51,21 @@ impl WrittenValue {
         anchors: &mut BTreeMap<usize, Rc<Self>>,
     ) -> Option<Rc<Self>> {
         let (event, mut range) = events.next()?;
-        let anchor = events.next_if(|(next, _)| matches!(next, Event::Anchor(..)));
+        let anchor = events.next_if(|(next, _)| matches!(next, Event::Anchor { .. }));
         let mut is_flow = false;
         let value = match &event {
-            Event::Scalar(word, style, ..) => {
+            Event::Scalar { value: word, style, .. } => {
                 range.end = range.start + text.get(range.clone())?.trim_end().len();
-                Value::Scalar(word.to_string(), *style == ScalarStyle::Plain)
+                Value::Scalar(word.to_string(), matches!(style, ScalarStyle::Plain { .. }))
             }
-            Event::Alias(id) => Value::Alias(Rc::clone(anchors.get(id)?)),
-            Event::SequenceStart(style, ..) | Event::MappingStart(style, ..) => {
+            Event::Alias { anchor_id: id, .. } => Value::Alias(Rc::clone(anchors.get(id)?)),
+            Event::SequenceStart { style, .. } | Event::MappingStart { style, .. } => {
                 let mut inner = Vec::new();
-                while !matches!(events.peek()?.0, Event::SequenceEnd | Event::MappingEnd) {
+                while !matches!(events.peek()?.0, Event::SequenceEnd { .. } | Event::MappingEnd { .. }) {
                     inner.push(Self::read(text, events, anchors)?);
                 }
                 let (_, close) = events.next()?;
-                let is_list = matches!(event, Event::SequenceStart(..));
+                let is_list = matches!(event, Event::SequenceStart { .. });
                 let bracket = if is_list { '[' } else { '{' };
                 // A pair in a flow list may have no brackets.
                 is_flow = *style == StructureStyle::Flow;
@@ -78,8 +78,8 @@ impl WrittenValue {
                 if is_list {
                     Value::List(inner)
                 } else {
-                    let pair = |pair: &[Rc<Self>]| (Rc::clone(&pair[0]), Rc::clone(&pair[1]));
-                    Value::Map(inner.chunks_exact(2).map(pair).collect())
+                    let pair = |[key, value]: &[Rc<Self>; 2]| (Rc::clone(key), Rc::clone(value));
+                    Value::Map(inner.as_chunks().0.iter().map(pair).collect())
                 }
             }
             _ => return None,
@@ -90,7 +90,7 @@ impl WrittenValue {
             is_flow,
             value,
         });
-        if let Some((Event::Anchor(id, _), _)) = anchor {
+        if let Some((Event::Anchor { anchor_id: id, .. }, _)) = anchor {
             anchors.insert(id, Rc::clone(&node));
         }
         Some(node)

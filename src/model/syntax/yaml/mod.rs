@@ -94,14 +94,14 @@ impl Builder<'_> {
         let at = self.span(span);
         self.understood = self.understood.max(at.start as usize);
         match event {
-            Event::DocumentStart(..) if self.root.is_some() => {
+            Event::DocumentStart { .. } if self.root.is_some() => {
                 self.problem(at, "a second YAML document begins here")
                     .help("a file may have only one: remove everything from `---` on");
                 None
             }
-            Event::Scalar(value, style, anchor, tag) => {
+            Event::Scalar { value, style, anchor_id: anchor, tag, .. } => {
                 self.refuse_tag(tag.is_some(), at);
-                let plain = style == ScalarStyle::Plain;
+                let plain = matches!(style, ScalarStyle::Plain { .. });
                 let value = if plain {
                     value.trim_matches(is_odd_space)
                 } else {
@@ -120,11 +120,11 @@ impl Builder<'_> {
                 };
                 self.add(Node::new(kind, at), anchor, 1)
             }
-            Event::SequenceStart(_, anchor, tag) => {
+            Event::SequenceStart { anchor_id: anchor, tag, .. } => {
                 self.refuse_tag(tag.is_some(), at);
                 self.open(at, anchor, Collection::List(Vec::new()))
             }
-            Event::MappingStart(_, anchor, tag) => {
+            Event::MappingStart { anchor_id: anchor, tag, .. } => {
                 self.refuse_tag(tag.is_some(), at);
                 let map = Collection::Map {
                     entries: Vec::new(),
@@ -133,15 +133,15 @@ impl Builder<'_> {
                 };
                 self.open(at, anchor, map)
             }
-            Event::SequenceEnd | Event::MappingEnd => self.close(at),
-            Event::Alias(anchor) => match self.anchors.get(anchor).cloned().flatten() {
+            Event::SequenceEnd { .. } | Event::MappingEnd { .. } => self.close(at),
+            Event::Alias { anchor_id: anchor, .. } => match self.anchors.get(anchor).cloned().flatten() {
                 Some((node, size)) => self.add(node, 0, size),
                 None => {
                     self.problem(at, "this alias refers to a value that contains it");
                     self.refused(at)
                 }
             },
-            Event::UnresolvedAlias(name) => {
+            Event::UnresolvedAlias { name, .. } => {
                 let name = truncated(&name);
                 self.problem(
                     at,

@@ -6,7 +6,7 @@ use super::slide::labels::{Area, fit, widest};
 use crate::words::shorten::broken;
 use crate::words::shorten::clean;
 use itertools::Itertools;
-use maud::{Markup, html};
+use maud::{Html, html};
 use paint::font::width;
 
 /// All lengths are in points. 3.33 inches fit a column of ACM's and of IEEE's templates.
@@ -152,7 +152,7 @@ impl Figure {
     }
 
     /// The legend above the frame, and the top of the frame.
-    fn legend(&self) -> (Markup, f64) {
+    fn legend(&self) -> (Html, f64) {
         let Plot { curves, rules, .. } = &self.panels[0];
         let (mut x, mut y) = (MARGIN, MARGIN + TEXT_SIZE / 2.0);
         let mut entries = Vec::new();
@@ -221,7 +221,7 @@ impl Layout<'_> {
         (self.left_of(across), self.top_of(up))
     }
 
-    fn axes(&self, height: f64) -> Markup {
+    fn axes(&self, height: f64) -> Html {
         let Area {
             left,
             top,
@@ -276,7 +276,7 @@ impl Layout<'_> {
         } }
     }
 
-    fn curve(&self, index: usize, curve: &Curve) -> Markup {
+    fn curve(&self, index: usize, curve: &Curve) -> Html {
         let (plot, has_rows) = (self.plot, &self.figure.has_rows);
         // The series of a row lie below each other.
         let count = plot.curves.len() as f64;
@@ -327,7 +327,7 @@ fn look(index: usize, curve: &Curve) -> usize {
 }
 
 /// The lines, error bars and markers of a series, as one group.
-fn series(index: usize, lines: &[Vec<Point>], bars: &[Vec<Point>], points: &[Point]) -> Markup {
+fn series(index: usize, lines: &[Vec<Point>], bars: &[Vec<Point>], points: &[Point]) -> Html {
     let (pattern, rgb) = (Pattern(index), COLORS[index % COLORS.len()].rgb());
     let color = format!("#{:02x}{:02x}{:02x}", rgb.0, rgb.1, rgb.2);
     let marker = |point: &Point| path(&[pattern.marker(*point, MARKER_RADIUS)]) + "z";
@@ -342,7 +342,7 @@ fn series(index: usize, lines: &[Vec<Point>], bars: &[Vec<Point>], points: &[Poi
 }
 
 /// The line of an SLO.
-fn target(ends: [Point; 2]) -> Markup {
+fn target(ends: [Point; 2]) -> Html {
     html! { path d=(path(&[ends.to_vec()])) stroke="#777" stroke-width="0.7" stroke-dasharray="5 1.5 1 1.5" {} }
 }
 
@@ -355,7 +355,7 @@ fn path(lines: &[Vec<Point>]) -> String {
 }
 
 /// A line of text whose middle is at the height of the point.
-fn text((x, y): Point, anchor: &str, words: &str) -> Markup {
+fn text((x, y): Point, anchor: &str, words: &str) -> Html {
     let baseline = y + 0.35 * TEXT_SIZE;
     html! { text x=(format!("{x:.1}")) y=(format!("{baseline:.1}")) text-anchor=(anchor) { (words) } }
 }

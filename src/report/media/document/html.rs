@@ -7,7 +7,7 @@ use crate::media::html::shell::{Section, page};
 use crate::media::html::{About, command, picture, prose, source};
 use crate::style::Tone;
 use crate::words::capital;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 /// Tables with more rows than this have a search field.
 const MANY_ROWS: usize = 12;
@@ -44,7 +44,7 @@ impl Document {
     }
 
     /// A document without pictures, as a part of a report that has its own layout.
-    pub(crate) fn markup(&self) -> Markup {
+    pub(crate) fn markup(&self) -> Html {
         draw(&self.shown(Media::HTML), &mut Plots::default())
     }
 }
@@ -72,18 +72,18 @@ fn is_verdict(block: &Block) -> bool {
     text_of(block).is_some_and(|text| matches!(text.role, Role::Verdict(_)))
 }
 
-fn draw(mut blocks: &[&Block], plots: &mut Plots) -> Markup {
+fn draw(mut blocks: &[&Block], plots: &mut Plots) -> Html {
     let mut all = String::new();
     while !blocks.is_empty() {
         let (markup, used) = first(blocks, plots);
-        all += &markup.0;
+        all += &markup.into_string();
         blocks = &blocks[used..];
     }
-    maud::PreEscaped(all)
+    Html::from_already_escaped(all)
 }
 
 /// The first block with those that belong to it, and their number.
-fn first(blocks: &[&Block], plots: &mut Plots) -> (Markup, usize) {
+fn first(blocks: &[&Block], plots: &mut Plots) -> (Html, usize) {
     let markup = match blocks {
         [Block::Text(name), next, ..] if name.role == Role::Heading && is_verdict(next) => {
             let (markup, used) = verdict(Some(&name.words), &blocks[1..], plots);
@@ -116,7 +116,7 @@ fn first(blocks: &[&Block], plots: &mut Plots) -> (Markup, usize) {
 }
 
 /// The box of the verdict with which these blocks begin, and the number of blocks in it.
-fn verdict(name: Option<&str>, blocks: &[&Block], plots: &mut Plots) -> (Markup, usize) {
+fn verdict(name: Option<&str>, blocks: &[&Block], plots: &mut Plots) -> (Html, usize) {
     let is_inside = |block: &&&Block| item_of(block).is_some() || matches!(block, Block::Fold(_));
     let used = 1 + blocks[1..].iter().take_while(is_inside).count();
     let markup = html! { @if let Some(text) = text_of(blocks[0]) {
@@ -131,7 +131,7 @@ fn verdict(name: Option<&str>, blocks: &[&Block], plots: &mut Plots) -> (Markup,
     (markup, used)
 }
 
-fn list(mut items: &[&Text]) -> Markup {
+fn list(mut items: &[&Text]) -> Html {
     let mut lines = Vec::new();
     while let [item, rest @ ..] = items {
         let below = rest.iter().take_while(|it| it.indent > item.indent).count();
@@ -143,7 +143,7 @@ fn list(mut items: &[&Text]) -> Markup {
 }
 
 /// A table that can be sorted; nothing if it has no rows.
-pub(super) fn table(grid: &Grid) -> Markup {
+pub(super) fn table(grid: &Grid) -> Html {
     let grid = grid.part(Media::HTML);
     let id = Some(&grid.id).filter(|id| !id.is_empty());
     let has_figures = |column: &Column| column.cells.iter().any(|cell| cell.value.is_some());
@@ -177,7 +177,7 @@ pub(super) fn table(grid: &Grid) -> Markup {
     }
 }
 
-fn content(cell: &Cell) -> Markup {
+fn content(cell: &Cell) -> Html {
     html! {
         @if cell.is_command { (source::copied(&cell.text)) } @else { (prose(&cell.text)) }
         @if let Some(interval) = &cell.interval { small { " " (interval) } }

@@ -16,7 +16,7 @@ use crate::media::chart::Picture;
 use crate::media::page::{Page, more};
 use crate::style::{Style, Tone};
 use crate::words::doubts::{by_kind, is_incomplete, is_leading};
-use maud::Markup;
+use maud::Html;
 use table::Grid;
 
 /// A result, laid out for people.
@@ -69,7 +69,7 @@ enum Block {
     /// The label under which HTML folds the rest of a verdict or a section.
     Fold(String),
     /// A part of the HTML with a layout of its own.
-    Html(Markup),
+    Html(Html),
 }
 
 #[derive(Clone)]
@@ -322,7 +322,7 @@ impl Document {
         self.fold_under(&format!("{count} more"));
     }
 
-    pub(crate) fn embed(&mut self, markup: Markup) {
+    pub(crate) fn embed(&mut self, markup: Html) {
         self.add(Block::Html(markup));
     }
 }

@@ -4,7 +4,7 @@ use super::{Block, Document, Media};
 use crate::media::chart::plot::ValueFormat;
 use crate::style::{Style, Tone};
 use crate::units::{NOTHING, count};
-use maud::Markup;
+use maud::Html;
 use study::record::Estimate;
 
 /// A table with a row for each `R`. Its first column has names.
@@ -279,7 +279,7 @@ impl<R: Copy> Table<R> {
     }
 
     /// The table as a part of a report that has its own layout.
-    pub(crate) fn markup(self) -> Markup {
+    pub(crate) fn markup(self) -> Html {
         super::html::table(&self.grid)
     }
 

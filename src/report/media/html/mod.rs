@@ -13,7 +13,7 @@ pub(crate) mod source;
 pub(crate) mod topology;
 
 use crate::units::count;
-use maud::{Markup, html as markup};
+use maud::{Html, html as markup};
 use shell::Section;
 use study::objectives::Verdict;
 
@@ -53,18 +53,18 @@ impl About {
 }
 
 /// A command that reproduces the figures.
-pub(crate) fn command(text: &str) -> Markup {
+pub(crate) fn command(text: &str) -> Html {
     markup! { div.facts { span { code { (text) } " " (source::copied(text)) } } }
 }
 
 /// Whether objectives are met.
-fn verdict_mark(verdict: Option<Verdict>) -> Markup {
+fn verdict_mark(verdict: Option<Verdict>) -> Html {
     let (word, tone) = crate::style::verdict_mark(verdict);
     markup! { span.(tone.class()) { (word) } }
 }
 
 /// The number of broken invariants, if there are any, and warnings.
-pub(crate) fn notes(violations: u64, warnings: &[String]) -> Markup {
+pub(crate) fn notes(violations: u64, warnings: &[String]) -> Html {
     markup! {
         @if let Some(text) = broken_invariants(violations) { p.note.bad { (text) } }
         @for warning in warnings { p.note { (prose(warning)) } }
@@ -77,7 +77,7 @@ pub(crate) fn broken_invariants(violations: u64) -> Option<String> {
 }
 
 /// A sentence of the terminal, with what it has in backquotes as code.
-pub(crate) fn prose(text: &str) -> Markup {
+pub(crate) fn prose(text: &str) -> Html {
     let parts = Vec::from_iter(text.split('`'));
     markup! { @if parts.len() % 2 == 0 { (text) } @else {
         @for (at, part) in parts.iter().enumerate() { @if at % 2 == 1 { code { (part) } } @else { (part) } }
@@ -85,9 +85,9 @@ pub(crate) fn prose(text: &str) -> Markup {
 }
 
 /// The lines of a verdict. Those after the first `shown` are folded, so that a picture is on the first screen.
-pub(crate) fn lines(lines: &[Markup], shown: usize) -> Markup {
+pub(crate) fn lines(lines: &[Html], shown: usize) -> Html {
     let (shown, folded) = lines.split_at(shown.min(lines.len()));
-    let list = |lines: &[Markup]| markup! { ul { @for line in lines { li { (line) } } } };
+    let list = |lines: &[Html]| markup! { ul { @for line in lines { li { (line) } } } };
     markup! {
         @if !shown.is_empty() { (list(shown)) }
         @if !folded.is_empty() { details { summary { (folded.len()) " more" } (list(folded)) } }

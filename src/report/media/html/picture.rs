@@ -5,7 +5,7 @@ use super::verdict_mark;
 use crate::media::chart::Picture;
 use crate::media::chart::picture::{Body, Cell, Column, Group, Interval, Intervals, Map, Maps};
 use crate::media::chart::plot::MISSED;
-use maud::{Markup, html};
+use maud::{Html, html};
 use paint::color::{Rgb, WHITE};
 
 /// The largest number of groups of strips that are shown unfolded.
@@ -18,7 +18,7 @@ const BLACK: Rgb = Rgb(0, 0, 0);
 pub(crate) fn draw<'a>(
     pictures: impl IntoIterator<Item = &'a Picture>,
     plots: &mut Plots,
-) -> Markup {
+) -> Html {
     let mut known: Vec<&str> = Vec::new();
     html! { @for picture in pictures { @match &picture.body {
         Body::Column(all) => @for (at, plot) in all.iter().enumerate() {
@@ -42,11 +42,11 @@ pub(crate) fn draw<'a>(
     } } }
 }
 
-fn head(picture: &Picture) -> Markup {
+fn head(picture: &Picture) -> Html {
     html! { h3 { (picture.title) } p.about { (picture.about) } }
 }
 
-fn groups(groups: &[Group], plots: &mut Plots) -> Markup {
+fn groups(groups: &[Group], plots: &mut Plots) -> Html {
     let any = groups.iter().any(|group| !group.is_quiet);
     let shown = groups.iter().take(MAX_GROUPS);
     let shown = shown.take_while(|group| !any || !group.is_quiet).count();
@@ -67,7 +67,7 @@ fn groups(groups: &[Group], plots: &mut Plots) -> Markup {
     } }
 }
 
-fn table(maps: &Maps, map: &Map) -> Markup {
+fn table(maps: &Maps, map: &Map) -> Html {
     html! {
         figure {
             @if !map.title.is_empty() { figcaption { (map.title) } }
@@ -101,7 +101,7 @@ fn paint(cell: &Cell) -> String {
     format!("background:#{red:02x}{green:02x}{blue:02x};color:{color}")
 }
 
-fn intervals(all: &Intervals) -> Markup {
+fn intervals(all: &Intervals) -> Html {
     html! {
         div.scroll { table.forest {
             thead { tr { th {} @for column in &all.columns { th scope="col" { @for part in column.name.split_inclusive(['.', '>']) { (part) wbr; } } } } }
@@ -119,7 +119,7 @@ fn intervals(all: &Intervals) -> Markup {
 }
 
 /// An interval on the scale of its column, with lines at its objective, and at zero if that is on the scale.
-fn interval(column: &Column, cell: &Interval) -> Markup {
+fn interval(column: &Column, cell: &Interval) -> Html {
     let x = |value: f64| (column.axis.share(value) * 1000.0).round();
     let (low, mean, high) = (x(cell.low), x(cell.mean), x(cell.high));
     html! {

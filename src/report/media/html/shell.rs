@@ -2,7 +2,7 @@
 
 use super::plot::Plots;
 use crate::media::chart::plot::Color;
-use maud::{DOCTYPE, Markup, PreEscaped, html};
+use maud::{DOCTYPE, Html, html};
 
 const STYLE: &str = include_str!("assets/style.css");
 
@@ -27,11 +27,11 @@ pub(crate) struct Section {
     /// Unique on the page: letters, digits and `-`.
     pub(crate) id: &'static str,
     pub(crate) title: String,
-    pub(crate) body: Markup,
+    pub(crate) body: Html,
 }
 
 impl Section {
-    pub(crate) fn new(id: &'static str, title: impl Into<String>, body: Markup) -> Self {
+    pub(crate) fn new(id: &'static str, title: impl Into<String>, body: Html) -> Self {
         Self {
             id,
             title: title.into(),
@@ -64,7 +64,7 @@ fn code(module: &str) -> String {
 }
 
 /// The whole file.
-pub(crate) fn page(title: &str, head: &Markup, sections: &[Section], plots: &Plots) -> String {
+pub(crate) fn page(title: &str, head: &Html, sections: &[Section], plots: &Plots) -> String {
     let page = html! {
         (DOCTYPE)
         html lang="en" {
@@ -75,7 +75,7 @@ pub(crate) fn page(title: &str, head: &Markup, sections: &[Section], plots: &Plo
                 meta name="generator" content=(concat!("stormglass ", env!("CARGO_PKG_VERSION")));
                 title { (title) }
                 link rel="icon" href="data:,";
-                style { (PreEscaped(shared_style())) }
+                style { (Html::from_already_escaped(shared_style())) }
             }
             body {
                 header.top { h1 { (title) } (head) }
@@ -91,8 +91,8 @@ pub(crate) fn page(title: &str, head: &Markup, sections: &[Section], plots: &Plo
                 } }
                 footer { "Made by stormglass " (env!("CARGO_PKG_VERSION"))
                     ". This file is self-contained and works offline." }
-                script #data type="application/json" { (PreEscaped(plots.data())) }
-                script type="module" { (PreEscaped(script())) }
+                script #data type="application/json" { (Html::from_already_escaped(plots.data())) }
+                script type="module" { (Html::from_already_escaped(script())) }
             }
         }
     };

@@ -1,9 +1,9 @@
 //! Where the figures come from: the model file and the manifest.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 /// The content of another file, folded, with line numbers.
-pub(crate) fn file(name: &str, text: &str) -> Markup {
+pub(crate) fn file(name: &str, text: &str) -> Html {
     let lines = text.lines().count();
     html! {
         details {
@@ -14,7 +14,7 @@ pub(crate) fn file(name: &str, text: &str) -> Markup {
 }
 
 /// A text with a button that copies it.
-pub(crate) fn copied(text: &str) -> Markup {
+pub(crate) fn copied(text: &str) -> Html {
     html! { button.copy type="button" data-text=(text) title="copy the command" { "copy" } }
 }
 

@@ -3,7 +3,7 @@
 use crate::media::html::topology;
 use crate::media::html::topology::{Edge, NodeBox};
 use crate::units::{count, percent, rate, three_digits};
-use maud::{Markup, html};
+use maud::{Html, html};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use study::record::{Entry, Feature, Link, LinkKind, Node, NodeKind, RunRecord};
@@ -12,7 +12,7 @@ use study::record::{Entry, Feature, Link, LinkKind, Node, NodeKind, RunRecord};
 const MAX_BOXES: usize = 100;
 
 /// The drawing; `None` if there is nothing to draw.
-pub(crate) fn draw(record: &RunRecord) -> Option<Markup> {
+pub(crate) fn draw(record: &RunRecord) -> Option<Html> {
     let (boxes, links) = of(record);
     let all = boxes.len();
     let (boxes, links) = most_notable(boxes, links, MAX_BOXES);

@@ -15,7 +15,7 @@ use crate::media::html::plot::Plots;
 use crate::media::html::shell::{Section, page};
 use crate::media::html::{About, picture};
 use crate::units::{count, plural, seconds};
-use maud::{Markup, html};
+use maud::{Html, html};
 use snapshot::Snapshot;
 use study::folder::RunFolder;
 use study::record::{Entry, RunRecord};
@@ -37,7 +37,7 @@ pub fn run_html(run: &RunFolder, about: &About) -> String {
     };
     let [spread, timelines, tails] = ["cascade", "time", ""].map(&mut draw);
     let mut sections = Vec::new();
-    let mut add = |id, title: &str, body: Option<Markup>| {
+    let mut add = |id, title: &str, body: Option<Html>| {
         sections.extend(body.map(|body| Section::new(id, title, body)));
     };
     let why = crate::explain::html::draw(record);
@@ -64,7 +64,7 @@ pub fn run_html(run: &RunFolder, about: &About) -> String {
 }
 
 /// When it went wrong, and where: one chart over time, and the topology.
-fn overview(record: &RunRecord, plots: &mut Plots) -> Option<Markup> {
+fn overview(record: &RunRecord, plots: &mut Plots) -> Option<Html> {
     let timeline = (over_time::windows(&record.series) > 0).then(|| plots.draw(&timeline(record)));
     let topology = graph::draw(record);
     (timeline.is_some() || topology.is_some()).then(|| {
@@ -98,7 +98,7 @@ fn timeline(record: &RunRecord) -> Plot {
     }
 }
 
-fn facts(run: &RunFolder) -> Markup {
+fn facts(run: &RunFolder) -> Html {
     let record: &RunRecord = &run.record;
     let times = plural(record.replications.into(), "run");
     html! {

@@ -9,7 +9,7 @@ use crate::run::availability::failed;
 use crate::run::chart::over_time::plot;
 use crate::run::chart::workloads::{ColoredWorkload, colored_workloads, worst_first};
 use crate::run::chart::{availability, failures, latency, tail};
-use maud::{Markup, html};
+use maud::{Html, html};
 use study::record::{RunRecord, Series, WorkloadSeries};
 
 /// The largest number of workloads that are shown unfolded.
@@ -18,7 +18,7 @@ const MAX_WORKLOADS: usize = 4;
 const BARS: usize = 48;
 
 /// Charts of each workload, the worst first.
-pub(super) fn workloads(record: &RunRecord, plots: &mut Plots) -> Markup {
+pub(super) fn workloads(record: &RunRecord, plots: &mut Plots) -> Html {
     let mut workloads = colored_workloads(record);
     let order = worst_first(record, record.series.workloads.keys());
     workloads.sort_by_cached_key(|colored| order.iter().position(|name| *name == colored.name));
@@ -29,7 +29,7 @@ pub(super) fn workloads(record: &RunRecord, plots: &mut Plots) -> Markup {
     }
 }
 
-fn workload(record: &RunRecord, colored: ColoredWorkload<'_>, plots: &mut Plots) -> Markup {
+fn workload(record: &RunRecord, colored: ColoredWorkload<'_>, plots: &mut Plots) -> Html {
     let (series, workload) = (&record.series, colored.series);
     let alone = std::slice::from_ref(&colored);
     // If there is only one workload, the charts above show these already.

@@ -11,14 +11,14 @@ use crate::units::{availability, count, milliseconds, request_rate};
 use crate::words::capital;
 use crate::words::slo::{label, measured, target};
 
-use maud::{Markup, html};
+use maud::{Html, html};
 use study::record::{Entry, ObjectiveRecord, RunRecord};
 
 /// The number of objectives that are not folded; the weakest are first.
 const SHOWN: usize = 6;
 
 /// The verdict, the most important figures, also as they were `before`, and the warnings.
-pub(crate) fn draw(record: &RunRecord, before: &Snapshot) -> Markup {
+pub(crate) fn draw(record: &RunRecord, before: &Snapshot) -> Html {
     let (words, tone) = headline(record);
     let mut objectives: Vec<&ObjectiveRecord> = stated(record).collect();
     objectives.sort_by_key(|o| o.verdict.strength());
@@ -38,7 +38,7 @@ pub(crate) fn draw(record: &RunRecord, before: &Snapshot) -> Markup {
     }
 }
 
-fn line(record: &RunRecord, objective: &ObjectiveRecord) -> Markup {
+fn line(record: &RunRecord, objective: &ObjectiveRecord) -> Html {
     let (sign, tone) = mark(objective);
     html! {
         span.mark.(tone.class()) { (sign) } " " (label(objective)) " " b { (measured(objective)) }
@@ -47,7 +47,7 @@ fn line(record: &RunRecord, objective: &ObjectiveRecord) -> Markup {
 }
 
 /// Figures of the worst workload.
-fn tiles(record: &RunRecord, before: &Snapshot) -> Markup {
+fn tiles(record: &RunRecord, before: &Snapshot) -> Html {
     let Some(&name) = worst_first(record, record.workloads.keys()).first() else {
         return html! {};
     };
@@ -91,7 +91,7 @@ pub(crate) fn figures(w: &Entry, replications: u32) -> [[String; 3]; 6] {
     ]
 }
 
-fn notes(record: &RunRecord) -> Markup {
+fn notes(record: &RunRecord) -> Html {
     html! {
         @if let Some(reason) = &record.stopped {
             p.note { "Cut short: " (prose(reason)) "; the results below are partial." }

@@ -174,10 +174,8 @@ impl<'a> Design<'a> {
     pub(super) fn estimate(&self, cell: usize, figure: usize) -> Option<Estimate> {
         let estimate = self.record.estimate(cell, figure);
         estimate.mean.filter(|mean| mean.is_finite())?;
-        Some(estimate).filter(|_| {
-            crate::sweep::choice::recovered(self.record, cell, figure)
-                .is_none_or(|share| share == 1.0)
-        })
+        crate::sweep::choice::recovered(self.record, cell, figure)
+                .is_none_or(|share| share == 1.0).then_some(estimate)
     }
 
     /// An estimate with the digits that the tables give it.

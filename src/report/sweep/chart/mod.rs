@@ -189,7 +189,7 @@ fn y_range(record: &SweepRecord, metric: &str) -> Option<[f64; 2]> {
             | (ValueType::Ms, Unit::Milliseconds)
             | (ValueType::PerS, Unit::PerSecond)
     );
-    Some([kind.number(&ends[0])?, kind.number(&ends[1])?]).filter(|_| suits)
+    suits.then_some([kind.number(&ends[0])?, kind.number(&ends[1])?])
 }
 
 /// Gives a figure these ends. Returns the number of points that lie beyond them, and are left out.

@@ -105,8 +105,7 @@ fn first_causes(
             .is_some_and(|start| start + MAX_QUIET_WINDOWS <= starts[b])
     };
     let first_cause = |(key, witness): (&Key, &Witness<'_>)| {
-        let load = Some(key_of_mechanism(record, witness))
-            .filter(|_| is_burst && witness.mechanism.grows_with_load())?;
+        let load = (is_burst && witness.mechanism.grows_with_load()).then_some(key_of_mechanism(record, witness))?;
         match key.0 {
             R::Deployment | R::Config => is_earlier(&load, key).then_some(load),
             R::Capacity | R::HotInstance | R::ColdCache => {

@@ -136,7 +136,7 @@ impl ChangedFigure {
         let is_unclear = self.outcome == ChangeOutcome::Unclear;
         let advantage = Advantage {
             mean: self.loss() * self.tolerance,
-            half_width: Some(self.half_width).filter(|_| !is_unclear),
+            half_width: (!is_unclear).then_some(self.half_width),
             tolerance: self.tolerance,
         };
         let [new, old] = [self.new, self.old].map(|value| Effect {

@@ -134,8 +134,7 @@ pub fn baselines(outline: &Outline, record: &SweepRecord) -> Vec<Option<usize>> 
         if !design.baseline.is_empty() {
             return design.baseline.get(&axis.path);
         }
-        Some(&cells.first()?.values[at])
-            .filter(|_| !is_condition[at] || !is_condition.contains(&false))
+        (!is_condition[at] || !is_condition.contains(&false)).then_some(&cells.first()?.values[at])
     }));
     let key = |cell: usize, with_choices: bool| {
         let free = (0..fixed.len())

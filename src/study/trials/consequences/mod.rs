@@ -239,7 +239,7 @@ fn advantage(own: &Reading, first: &Reading) -> Option<Advantage> {
         // The percentile of all runs together may differ in the other direction than the percentiles of the pairs.
         Some((mean, half)) => (
             mean,
-            Some(half).filter(|_| mean * (losses[1] - losses[0]) >= 0.0),
+            (mean * (losses[1] - losses[0]) >= 0.0).then_some(half),
         ),
         // Without pairs, two intervals that do not overlap show a difference.
         None => (

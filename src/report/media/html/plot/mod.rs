@@ -11,7 +11,7 @@ use super::script::json;
 use crate::media::chart::plot::{Band, CurveKind, MISSED, Plot, Shade, named};
 use crate::media::chart::slide::labels::free_row;
 use data::Data;
-use maud::{Markup, html};
+use maud::{Html, html};
 use trace::trace;
 
 /// The width and height of a plot in its own units; `curves.js` has the same values.
@@ -36,11 +36,11 @@ impl Plots {
     }
 
     /// The plot with its own title.
-    pub(crate) fn draw(&mut self, plot: &Plot) -> Markup {
+    pub(crate) fn draw(&mut self, plot: &Plot) -> Html {
         self.titled(plot, &plot.title, &plot.about)
     }
 
-    pub(crate) fn titled(&mut self, plot: &Plot, title: &str, about: &str) -> Markup {
+    pub(crate) fn titled(&mut self, plot: &Plot, title: &str, about: &str) -> Html {
         let number = self.data.len();
         self.data.push(json(&Data::of(plot)));
         html! {
@@ -63,7 +63,7 @@ impl Plots {
 
     /// A low strip with its name and figures at its left. In a column of strips, the first has the names of
     /// bands, and the last has the axis.
-    pub(crate) fn strip(&mut self, plot: &Plot, is_first: bool, is_last: bool) -> Markup {
+    pub(crate) fn strip(&mut self, plot: &Plot, is_first: bool, is_last: bool) -> Html {
         let number = self.data.len();
         self.data.push(json(&Data::of(plot)));
         let range = || format!("0 to {}", plot.y.format.text(plot.y.high));
@@ -81,7 +81,7 @@ impl Plots {
 }
 
 /// The text below a plot.
-fn below(plot: &Plot) -> Markup {
+fn below(plot: &Plot) -> Html {
     html! {
         div.x { @for (place, text) in plot.x.ticks(8.0) {
             span.end[plot.x.share(place) > 0.97] style=(percent("left", plot.x.share(place))) { (text) }
@@ -91,7 +91,7 @@ fn below(plot: &Plot) -> Markup {
 }
 
 /// A button for each curve that hides it.
-fn keys(plot: &Plot) -> Markup {
+fn keys(plot: &Plot) -> Html {
     let block = |kind| matches!(kind, CurveKind::Area | CurveKind::Stack);
     let point = |kind| matches!(kind, CurveKind::Dots | CurveKind::Cross);
     html! { @for curve in &plot.curves {
@@ -103,7 +103,7 @@ fn keys(plot: &Plot) -> Markup {
 }
 
 /// Curves, bands and grid, with their labels.
-fn area(plot: &Plot, many: f64, named: bool) -> Markup {
+fn area(plot: &Plot, many: f64, named: bool) -> Html {
     let levels = plot.y.ticks(many);
     let labels = if named { labels(plot) } else { Vec::new() };
     let rows = labels.iter().filter_map(|label| label.3).max();
@@ -135,7 +135,7 @@ fn percent(side: &str, share: f64) -> String {
     format!("{side}:{:.2}%", share * 100.0)
 }
 
-fn shade(plot: &Plot, band: &Band) -> Markup {
+fn shade(plot: &Plot, band: &Band) -> Html {
     let from = plot.x.share(band.from).clamp(0.0, 1.0) * WIDE;
     let to = plot.x.share(band.to).clamp(0.0, 1.0) * WIDE;
     // Very short spans must be visible, too.

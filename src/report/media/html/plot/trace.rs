@@ -2,9 +2,9 @@
 
 use super::{WIDE, up};
 use crate::media::chart::plot::{Curve, CurveKind, Plot, on_top};
-use maud::{Markup, html};
+use maud::{Html, html};
 
-pub(super) fn trace(plot: &Plot, at: usize, curve: &Curve) -> Markup {
+pub(super) fn trace(plot: &Plot, at: usize, curve: &Curve) -> Html {
     let (class, path) = match curve.kind {
         CurveKind::Line => ("", line(plot, curve)),
         CurveKind::Strong => ("strong", line(plot, curve)),

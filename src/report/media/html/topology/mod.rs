@@ -6,7 +6,7 @@ mod shape;
 use super::layered::{Spacing, layout};
 use crate::media::chart::slide::labels::fit;
 use crate::units::{count, joined, percent};
-use maud::{Markup, html};
+use maud::{Html, html};
 use paint::font::width as text_width;
 use shape::{Shape, circle, curve};
 use study::record::{Link, LinkKind, Node, NodeKind, Topology};
@@ -111,17 +111,17 @@ pub(crate) fn label(link: &Link) -> String {
 }
 
 /// The drawing and what its colours mean.
-pub(crate) fn draw(boxes: &[NodeBox], links: &[Edge]) -> Markup {
+pub(crate) fn draw(boxes: &[NodeBox], links: &[Edge]) -> Html {
     with_room_for("", boxes, links)
 }
 
 /// The same with boxes that are wide enough for this note, which a script may put there.
-pub(crate) fn with_room_for(note: &str, boxes: &[NodeBox], links: &[Edge]) -> Markup {
+pub(crate) fn with_room_for(note: &str, boxes: &[NodeBox], links: &[Edge]) -> Html {
     html! { (without_legend(note, boxes, links)) (legend(&merged(links))) }
 }
 
 /// The drawing alone, for boxes and edges without figures.
-pub(crate) fn without_legend(note: &str, boxes: &[NodeBox], links: &[Edge]) -> Markup {
+pub(crate) fn without_legend(note: &str, boxes: &[NodeBox], links: &[Edge]) -> Html {
     let arrows = merged(links);
     let ends: Vec<(usize, usize)> = arrows.iter().map(|arrow| (arrow.from, arrow.to)).collect();
     let wide = box_width(boxes, &ends).max((text_width(note, NOTE) + PADDING).ceil());
@@ -256,7 +256,7 @@ fn corner((x, y): (f64, f64)) -> (f64, f64) {
     (x + MARGIN, y + MARGIN + 8.0)
 }
 
-fn node(number: usize, node_box: &NodeBox, (x, y): (f64, f64), wide: f64) -> Markup {
+fn node(number: usize, node_box: &NodeBox, (x, y): (f64, f64), wide: f64) -> Html {
     let round = match node_box.kind {
         NodeKind::Workload => HEIGHT / 2.0,
         NodeKind::Service => 5.0,
@@ -323,7 +323,7 @@ fn edge(
     most: u64,
     labelled: bool,
     crowded: bool,
-) -> Markup {
+) -> Html {
     let class = arrow.class();
     let width = match (most, arrow.ended) {
         (0, _) | (_, 0) => 1.2,
@@ -350,7 +350,7 @@ fn edge(
     }
 }
 
-fn legend(arrows: &[Arrow<'_>]) -> Markup {
+fn legend(arrows: &[Arrow<'_>]) -> Html {
     let counted = arrows.iter().any(|arrow| arrow.ended > 0);
     let aside = arrows.iter().any(|arrow| !arrow.is_call);
     html! {

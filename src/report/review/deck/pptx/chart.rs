@@ -5,7 +5,7 @@ use super::{DRAWING, Package, RELATIONS, emu};
 use crate::media::chart::slide::theme::{GRID, LABEL, SOFT};
 use crate::review::slides::monthly::{Look, MonthlyChart, Series};
 use crate::words::capital;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 pub(super) const CHART: &str = "http://schemas.openxmlformats.org/drawingml/2006/chart";
 const SPREADSHEET: &str = "http://schemas.openxmlformats.org/spreadsheetml/2006/main";
@@ -27,7 +27,7 @@ fn column(series: usize) -> char {
     char::from(b'B' + series as u8)
 }
 
-pub(super) fn chart(chart: &MonthlyChart) -> Markup {
+pub(super) fn chart(chart: &MonthlyChart) -> Html {
     let is_columns =
         |(_, series): &(usize, &Series)| matches!(series.look, Look::Staircase | Look::Columns);
     let (columns, lines): (Vec<_>, Vec<_>) = chart.series.iter().enumerate().partition(is_columns);
@@ -62,11 +62,11 @@ pub(super) fn chart(chart: &MonthlyChart) -> Markup {
     } }
 }
 
-fn text_style() -> Markup {
+fn text_style() -> Html {
     html! { a:pPr { a:defRPr sz=(points(LABEL)) b="0" { (solid(SOFT)) } } }
 }
 
-fn number_format(chart: &MonthlyChart) -> Markup {
+fn number_format(chart: &MonthlyChart) -> Html {
     let mut values = chart.series.iter().flat_map(|series| &series.values);
     let code = if values.any(|value| *value >= MIN_WHOLE) {
         "#,##0"
@@ -76,7 +76,7 @@ fn number_format(chart: &MonthlyChart) -> Markup {
     html! { c:numFmt formatCode=(code) sourceLinked="0" {} }
 }
 
-fn series(chart: &MonthlyChart, at: usize) -> Markup {
+fn series(chart: &MonthlyChart, at: usize) -> Html {
     let (series, column, last_row) = (&chart.series[at], column(at), chart.months.len() + 1);
     let is_line = matches!(series.look, Look::Line | Look::Level);
     html! { c:ser {
@@ -111,14 +111,14 @@ fn series(chart: &MonthlyChart, at: usize) -> Markup {
 }
 
 /// Cells of the workbook, with a copy of their texts.
-fn texts(range: &str, texts: &[String]) -> Markup {
+fn texts(range: &str, texts: &[String]) -> Html {
     html! { c:strRef {
         c:f { (range) }
         c:strCache { c:ptCount val=(texts.len()) {} @for (at, text) in texts.iter().enumerate() { c:pt idx=(at) { c:v { (text) } } } }
     } }
 }
 
-fn month_axis() -> Markup {
+fn month_axis() -> Html {
     html! { c:catAx {
         c:axId val=(MONTH_AXIS) {} c:scaling { c:orientation val="minMax" {} } c:delete val="0" {} c:axPos val="b" {}
         c:majorTickMark val="none" {} c:minorTickMark val="none" {} c:tickLblPos val="low" {}
@@ -126,7 +126,7 @@ fn month_axis() -> Markup {
     } }
 }
 
-fn value_axis(chart: &MonthlyChart) -> Markup {
+fn value_axis(chart: &MonthlyChart) -> Html {
     html! { c:valAx {
         c:axId val=(VALUE_AXIS) {} c:scaling { c:orientation val="minMax" {} c:min val="0" {} } c:delete val="0" {} c:axPos val="l" {}
         c:majorGridlines { c:spPr { a:ln { (solid(GRID)) } } }

@@ -6,7 +6,7 @@ use crate::media::chart::plot::Color;
 use crate::media::chart::slide::labels::Area;
 use crate::media::chart::slide::theme::{SOFT, STRIPE, SUBTITLE, TEXT, TITLE};
 use crate::review::deck::{FOOTER_AREA, FOOTER_SIZE, SUBTITLE_AREA, TITLE_AREA};
-use maud::{Markup, html};
+use maud::{Html, html};
 use paint::color::{Rgb, WHITE};
 
 /// A text whose place and style the master decides.
@@ -64,7 +64,7 @@ pub(super) const NUMBER_PLACE: Placeholder = Placeholder {
 };
 
 impl Placeholder {
-    fn style(&self) -> Markup {
+    fn style(&self) -> Html {
         html! { a:lvl1pPr marL="0" indent="0" algn=(self.align) {
             a:buNone {}
             a:defRPr sz=(points(self.size)) b=(u8::from(self.is_bold)) { (solid(self.color)) a:latin typeface="+mn-lt" {} }
@@ -72,7 +72,7 @@ impl Placeholder {
     }
 }
 
-fn placeholders(footer: &str) -> Markup {
+fn placeholders(footer: &str) -> Html {
     let run = |text: &str| html! { a:r { a:t { (text) } } };
     let all = [
         (TITLE_PLACE, run("The finding")),
@@ -91,7 +91,7 @@ fn placeholders(footer: &str) -> Markup {
     } } })
 }
 
-pub(super) fn master(footer: &str) -> Markup {
+pub(super) fn master(footer: &str) -> Html {
     html! { p:sldMaster xmlns:a=(DRAWING) xmlns:p=(PRESENTATION) xmlns:r=(RELATIONS) {
         p:cSld {
             p:bg { p:bgRef idx="1001" { a:schemeClr val="bg1" {} } }
@@ -103,13 +103,13 @@ pub(super) fn master(footer: &str) -> Markup {
     } }
 }
 
-fn color_map() -> Markup {
+fn color_map() -> Html {
     html! { p:clrMap bg1="lt1" tx1="dk1" bg2="lt2" tx2="dk2" accent1="accent1" accent2="accent2" accent3="accent3"
     accent4="accent4" accent5="accent5" accent6="accent6" hlink="hlink" folHlink="folHlink" {} }
 }
 
 /// An upright page with the slide above the speaker's notes.
-fn notes_page(text: &str) -> Markup {
+fn notes_page(text: &str) -> Html {
     let place = |kind, index, name| {
         placeholder(
             &Placeholder {
@@ -128,15 +128,15 @@ fn notes_page(text: &str) -> Markup {
     })) } }
 }
 
-pub(super) fn notes_master() -> Markup {
+pub(super) fn notes_master() -> Html {
     html! { p:notesMaster xmlns:a=(DRAWING) xmlns:p=(PRESENTATION) { (notes_page("The method")) (color_map()) } }
 }
 
-pub(super) fn notes(text: &str) -> Markup {
+pub(super) fn notes(text: &str) -> Html {
     html! { p:notes xmlns:a=(DRAWING) xmlns:p=(PRESENTATION) { (notes_page(text)) } }
 }
 
-pub(super) fn layout(footer: &str) -> Markup {
+pub(super) fn layout(footer: &str) -> Html {
     html! { p:sldLayout xmlns:a=(DRAWING) xmlns:p=(PRESENTATION) preserve="1" {
         p:cSld name="Finding" { (placeholders(footer)) }
         p:clrMapOvr { a:masterClrMapping {} }
@@ -144,7 +144,7 @@ pub(super) fn layout(footer: &str) -> Markup {
 }
 
 /// The standard asks for twelve colours, two fonts, and three styles of each kind.
-pub(super) fn theme() -> Markup {
+pub(super) fn theme() -> Html {
     let rgb = |color| html! { a:srgbClr val=(hex(color)) {} };
     let accent = |at| rgb(Color::own(at).rgb());
     let font = html! { a:latin typeface="Arial" {} a:ea typeface="" {} a:cs typeface="" {} };

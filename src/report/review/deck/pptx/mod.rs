@@ -11,7 +11,7 @@ use super::shapes::Shape;
 use crate::media::Error;
 use flate2::{Compression, write::DeflateEncoder};
 use itertools::chain;
-use maud::{Markup, html};
+use maud::{Html, html};
 use paint::{HEIGHT, WIDTH};
 use rawzip::{CompressionMethod, ZipArchiveWriter, time::UtcDateTime};
 use std::io::Write;
@@ -143,13 +143,13 @@ fn zip_error(error: rawzip::Error) -> Error {
     Error::Chart(error.to_string())
 }
 
-fn properties(title: &str) -> Markup {
+fn properties(title: &str) -> Html {
     html! { cp:coreProperties xmlns:cp={ (PACKAGE) "/metadata/core-properties" } xmlns:dc="http://purl.org/dc/elements/1.1/" {
         dc:title { (title) }
     } }
 }
 
-fn presentation(slides: usize) -> Markup {
+fn presentation(slides: usize) -> Html {
     html! { p:presentation xmlns:p=(PRESENTATION) xmlns:r=(RELATIONS) {
         p:sldMasterIdLst { p:sldMasterId id=(MASTER_ID) r:id="rId1" {} }
         p:notesMasterIdLst { p:notesMasterId r:id={ "rId" (slides + 2) } {} }
@@ -162,15 +162,15 @@ fn presentation(slides: usize) -> Markup {
 #[derive(Default)]
 struct Package {
     files: Vec<(String, Vec<u8>)>,
-    content_types: Vec<Markup>,
+    content_types: Vec<Html>,
 }
 
 impl Package {
-    fn add(&mut self, path: &str, kind: &str, content: Markup) {
+    fn add(&mut self, path: &str, kind: &str, content: Html) {
         self.add_as(path, &format!("officedocument.{kind}"), content);
     }
 
-    fn add_as(&mut self, path: &str, kind: &str, content: Markup) {
+    fn add_as(&mut self, path: &str, kind: &str, content: Html) {
         self.files.push((path.to_owned(), xml(content)));
         self.content_types.push(html! {
             Override PartName={ "/" (path) } ContentType={ "application/vnd.openxmlformats-" (kind) "+xml" } {}
@@ -220,10 +220,10 @@ impl Package {
     }
 }
 
-fn xml(root: Markup) -> Vec<u8> {
+fn xml(root: Html) -> Vec<u8> {
     format!(
         "<?xml version=\"1.0\" encoding=\"UTF-8\" standalone=\"yes\"?>\n{}",
-        root.0
+        root.into_string()
     )
     .into_bytes()
 }

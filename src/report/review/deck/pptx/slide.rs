@@ -9,12 +9,12 @@ use crate::media::chart::slide::labels::Area;
 use crate::media::chart::slide::sheet::Pixel;
 use crate::media::chart::slide::theme::{GRID, HEIGHT, MARGIN, SOFT, STRIPE, TEXT};
 use crate::review::deck::shapes::{Align, Role, Shape, Text};
-use maud::{Markup, html};
+use maud::{Html, html};
 use paint::color::Rgb;
 
 const EMU_PER_POINT: f64 = 12_700.0;
 
-pub(super) fn slide(shapes: &[Shape<'_>], number: usize) -> Markup {
+pub(super) fn slide(shapes: &[Shape<'_>], number: usize) -> Html {
     // The tree itself has the id 1.
     let all = html! {
         @for (id, one) in (2..).zip(shapes) { (shape(id, one)) }
@@ -26,7 +26,7 @@ pub(super) fn slide(shapes: &[Shape<'_>], number: usize) -> Markup {
     } }
 }
 
-pub(super) fn tree(shapes: Markup) -> Markup {
+pub(super) fn tree(shapes: Html) -> Html {
     html! { p:spTree {
         p:nvGrpSpPr { p:cNvPr id="1" name="" {} p:cNvGrpSpPr {} p:nvPr {} }
         p:grpSpPr {}
@@ -34,7 +34,7 @@ pub(super) fn tree(shapes: Markup) -> Markup {
     } }
 }
 
-fn shape(id: usize, shape: &Shape<'_>) -> Markup {
+fn shape(id: usize, shape: &Shape<'_>) -> Html {
     let filled = |place: Placeholder, text: &Text| {
         let runs = html! { @for paragraph in &text.paragraphs { a:r {
             a:rPr lang="en-GB" sz=[(paragraph.size < place.size).then(|| points(paragraph.size))] {}
@@ -62,7 +62,7 @@ fn shape(id: usize, shape: &Shape<'_>) -> Markup {
     }
 }
 
-pub(super) fn placeholder(place: &Placeholder, id: usize) -> Markup {
+pub(super) fn placeholder(place: &Placeholder, id: usize) -> Html {
     html! { p:nvSpPr {
         p:cNvPr id=(id) name=(place.name) {}
         p:cNvSpPr { a:spLocks noGrp="1" {} }
@@ -70,16 +70,16 @@ pub(super) fn placeholder(place: &Placeholder, id: usize) -> Markup {
     } }
 }
 
-fn inherited(place: &Placeholder, id: usize, runs: Markup) -> Markup {
+fn inherited(place: &Placeholder, id: usize, runs: Html) -> Html {
     html! { p:sp { (placeholder(place, id)) p:spPr {} p:txBody { a:bodyPr {} a:p { (runs) } } } }
 }
 
 /// A field needs a GUID, which may be any.
-pub(super) fn slide_number(number: usize) -> Markup {
+pub(super) fn slide_number(number: usize) -> Html {
     html! { a:fld id="{00000000-0000-4000-8000-000000000001}" type="slidenum" { a:t { (number) } } }
 }
 
-fn text_box(id: usize, area: Area, text: &Text) -> Markup {
+fn text_box(id: usize, area: Area, text: &Text) -> Html {
     let (across, down) = (emu(text.inset.0), emu(text.inset.1));
     html! { p:sp {
         p:nvSpPr { p:cNvPr id=(id) name={ "Box " (id) } {} p:cNvSpPr txBox=(u8::from(text.fill.is_none())) {} p:nvPr {} }
@@ -96,7 +96,7 @@ fn text_box(id: usize, area: Area, text: &Text) -> Markup {
     } }
 }
 
-fn paragraphs(text: &Text) -> Markup {
+fn paragraphs(text: &Text) -> Html {
     let align = match text.align {
         Align::Left => "l",
         Align::Center => "ctr",
@@ -115,7 +115,7 @@ fn paragraphs(text: &Text) -> Markup {
     }
 }
 
-fn table(id: usize, rows: &[Vec<(Area, Text)>], description: &str) -> Markup {
+fn table(id: usize, rows: &[Vec<(Area, Text)>], description: &str) -> Html {
     let cells = rows.iter().flatten();
     let corners = cells.flat_map(|(area, _)| [(area.left, area.top), (area.right, area.bottom)]);
     let rule = solid(GRID);
@@ -142,7 +142,7 @@ fn table(id: usize, rows: &[Vec<(Area, Text)>], description: &str) -> Markup {
     } }
 }
 
-fn chart(id: usize, area: Area, description: &str) -> Markup {
+fn chart(id: usize, area: Area, description: &str) -> Html {
     let area = Area {
         left: MARGIN,
         right: area.right - MARGIN,
@@ -156,7 +156,7 @@ fn chart(id: usize, area: Area, description: &str) -> Markup {
 }
 
 /// The image has the size of the slide. What is above and below the chart is cropped, in thousandths of a percent.
-fn picture(id: usize, area: Area, description: &str) -> Markup {
+fn picture(id: usize, area: Area, description: &str) -> Html {
     let cropped = |pixels: f64| (100_000.0 * pixels / HEIGHT).round() as i64;
     html! { p:pic {
         p:nvPicPr {
@@ -180,27 +180,27 @@ fn around(points: &[Pixel]) -> Area {
     )
 }
 
-fn position(area: Area) -> Markup {
+fn position(area: Area) -> Html {
     html! {
         a:off x=(emu(area.left)) y=(emu(area.top)) {}
         a:ext cx=(emu(area.right - area.left)) cy=(emu(area.bottom - area.top)) {}
     }
 }
 
-pub(super) fn rectangle(area: Area) -> Markup {
+pub(super) fn rectangle(area: Area) -> Html {
     html! { a:xfrm { (position(area)) } a:prstGeom prst="rect" { a:avLst {} } }
 }
 
-fn background(text: &Text) -> Markup {
+fn background(text: &Text) -> Html {
     text.fill.map_or(html! { a:noFill {} }, solid)
 }
 
-pub(super) fn solid(color: Rgb) -> Markup {
+pub(super) fn solid(color: Rgb) -> Html {
     tinted(color, None)
 }
 
 /// The colours of the theme are named, so that they follow another theme.
-pub(super) fn tinted(color: Rgb, opacity: Option<u32>) -> Markup {
+pub(super) fn tinted(color: Rgb, opacity: Option<u32>) -> Html {
     let alpha = html! { @if let Some(opacity) = opacity { a:alpha val=(opacity) {} } };
     let themed = [(TEXT, "tx1"), (SOFT, "tx2"), (STRIPE, "bg2")];
     let accents = Color::OWN.map(Color::rgb).into_iter().zip([

@@ -50,7 +50,7 @@ pub(super) fn health_check(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
 
 /// Adds outlier ejection, or mends one that may not eject a single instance.
 pub(super) fn ejection(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
-    let service = Some(&site.model.services[id]).filter(|_| is_balanced(site, id))?;
+    let service = is_balanced(site, id).then_some(&site.model.services[id])?;
     let Some(today) = &service.balancing.outlier_ejection else {
         let set = site.set("outlier_ejection", site.balancing().ejection);
         let is_local = kind(&site.value["balancer"]) == Some("priority");

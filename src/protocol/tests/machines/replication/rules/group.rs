@@ -342,8 +342,8 @@ fn what_all_have_is_let_go_and_nothing_else() {
     group.cut.clear();
     group.run(1_100);
     assert_eq!(group.told[2].len(), 5_001);
-    for node in 0..3 {
-        assert_eq!(group.nodes[node].held(), 0, "{node}");
+    for (number, node) in group.nodes.iter().enumerate() {
+        assert_eq!(node.held(), 0, "{number}");
     }
     // A restarted replica works without these entries.
     group.crash(1);
