@@ -1,6 +1,6 @@
 """Apache Dubbo with two providers: one is killed while both are busy, or one is slow and queues.
 
-Needs: Maven and JDK 17
+Needs: Maven and JDK 25
 """
 
 import asyncio

@@ -175,7 +175,10 @@ async def measure(repeat: int) -> summary.Figures:
         async def load(key: str) -> None:
             seeds = (phases.getrandbits(32) for _ in range(PODS))
             loads = map(
-                lambda pod, seed: poisson(pod.write, RATE, DURATION, seed), pods[key], seeds
+                lambda pod, seed: poisson(pod.write, RATE, DURATION, seed),
+                pods[key],
+                seeds,
+                strict=False,
             )
             writes = [write for own in await asyncio.gather(*loads) for write in own]
             failed = [write.start for write in writes if write.outcome != "ok"]

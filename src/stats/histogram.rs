@@ -249,7 +249,13 @@ impl Histogram {
     /// The buckets of each octave, which are equally wide, after the index of the first.
     fn octaves(&self) -> impl Iterator<Item = (usize, &[u64])> {
         let firsts = (self.base..).step_by(OCTAVE);
-        firsts.zip(self.counts.as_chunks::<OCTAVE>().0.iter().map(|counts| &counts[..]))
+        firsts.zip(
+            self.counts
+                .as_chunks::<OCTAVE>()
+                .0
+                .iter()
+                .map(|counts| &counts[..]),
+        )
     }
 
     /// The groups of buckets that have a value, after the index of the first. The buckets of a group are equally wide.

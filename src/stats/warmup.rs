@@ -55,7 +55,9 @@ mod tests {
     /// The truncation point in observations, by MSER on the means of batches of five.
     fn mser5(series: &[f64]) -> Truncation {
         let means: Vec<f64> = series
-            .as_chunks::<BATCH>().0.iter()
+            .as_chunks::<BATCH>()
+            .0
+            .iter()
             .map(|batch| batch.iter().sum::<f64>() / BATCH as f64)
             .collect();
         match mser(&means) {

@@ -1,6 +1,6 @@
 module breakers
 
-go 1.26
+go 1.27
 
 require (
 	github.com/go-kratos/kratos/v2 v2.9.2

@@ -89,7 +89,7 @@ impl Render for ExplainResult {
 
     fn files(&self) -> Result<Vec<File>, Error> {
         let chart = report::diagnosis_files(&self.diagnosis, &self.explanation)?;
-        Ok([report::cure_files(&self.explanation), chart].concat())
+        Ok([report::cure_files(&self.explanation)?, chart].concat())
     }
 }
 

@@ -248,7 +248,12 @@ pub(super) fn xml(content: &mut dyn BufRead) -> Result<Log, ParseError> {
                     .and_then(|it| it.strip_suffix('='))
                     == Some(name)
             };
-            pieces.as_chunks::<2>().0.iter().find(is_it).map(|pair| pair[1])
+            pieces
+                .as_chunks::<2>()
+                .0
+                .iter()
+                .find(is_it)
+                .map(|pair| pair[1])
         };
         let number = |name: &str| {
             attribute(name)?

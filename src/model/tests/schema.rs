@@ -19,17 +19,32 @@ fn json_of(yaml: &str) -> Json {
     let mut anchors: BTreeMap<usize, Json> = BTreeMap::new();
     for event in Parser::new_from_str(yaml) {
         let (done, anchor) = match event.expect("YAML").0 {
-            Event::Scalar { value: text, style: ScalarStyle::Plain { .. }, anchor_id: anchor, .. } => (
+            Event::Scalar {
+                value: text,
+                style: ScalarStyle::Plain { .. },
+                anchor_id: anchor,
+                ..
+            } => (
                 serde_json::from_str(&text).unwrap_or_else(|_| json!(text)),
                 anchor,
             ),
-            Event::Scalar { value: text, anchor_id: anchor, .. } => (json!(text), anchor),
-            Event::Alias { anchor_id: anchor, .. } => (anchors[&anchor].clone(), 0),
-            Event::SequenceStart { anchor_id: anchor, .. } => {
+            Event::Scalar {
+                value: text,
+                anchor_id: anchor,
+                ..
+            } => (json!(text), anchor),
+            Event::Alias {
+                anchor_id: anchor, ..
+            } => (anchors[&anchor].clone(), 0),
+            Event::SequenceStart {
+                anchor_id: anchor, ..
+            } => {
                 open.push((json!([]), None, anchor));
                 continue;
             }
-            Event::MappingStart { anchor_id: anchor, .. } => {
+            Event::MappingStart {
+                anchor_id: anchor, ..
+            } => {
                 open.push((json!({}), None, anchor));
                 continue;
             }

@@ -11,6 +11,8 @@ pub enum Role {
     Tuning,
     /// An interval or a level at which something reacts. Lowering it makes that react sooner.
     Threshold,
+    /// A choice that only a change of code makes.
+    Design,
     /// Time or memory that only a change of code or platform can cut.
     Cost,
     /// A bug, which zero or `false` mends.
@@ -23,11 +25,12 @@ impl Role {
     /// The keyword of the JSON Schema under which a key has its role.
     pub const KEYWORD: &str = "x-role";
 
-    const ALL: [Self; 7] = [
+    const ALL: [Self; 8] = [
         Self::Hardware,
         Self::Capacity,
         Self::Tuning,
         Self::Threshold,
+        Self::Design,
         Self::Cost,
         Self::Defect,
         Self::World,
@@ -45,6 +48,7 @@ impl Role {
             Self::Capacity => "capacity",
             Self::Tuning => "tuning",
             Self::Threshold => "threshold",
+            Self::Design => "design",
             Self::Cost => "cost",
             Self::Defect => "defect",
             Self::World => "world",

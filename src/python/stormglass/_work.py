@@ -6,13 +6,11 @@ import json
 import operator
 import warnings
 from collections.abc import Iterable, Mapping
-from typing import Any, TypeVar
+from typing import Any
 
 from . import _native, _yaml
 from ._progress import Progress, shown
 from .errors import Diagnostic, Error, ModelWarning
-
-T = TypeVar("T")
 
 VERSION, BUILD = _native.identify(_native.__file__)
 
@@ -22,7 +20,7 @@ STEP_S = 0.05
 _MAX_INTERRUPTS = 20
 
 
-def wait(task: _native.Task[T], progress: Progress = False, title: str = "") -> T:
+def wait[T](task: _native.Task[T], progress: Progress = False, title: str = "") -> T:
     """The result of a task. Any exception, such as that of Ctrl-C, stops it first."""
     with shown(progress, title, task.so_far) as show:
         try:

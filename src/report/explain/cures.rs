@@ -1,9 +1,9 @@
 //! The fixes at the end of an explanation.
 
 use super::fix_table;
-use crate::media::File;
 use crate::media::document::{Document, Role};
-use crate::sections::advice;
+use crate::media::{Error, File};
+use crate::sections::{advice, consequences};
 use crate::style::Tone;
 use crate::units::interval::figure_within;
 use crate::units::{amount, bound, count, figure, listed, only_if, plural};
@@ -13,7 +13,7 @@ use crate::words::slo::{harm, label_of};
 use itertools::{Itertools, chain};
 use study::explain::{Cure, CureOutcome, CureSearch, CuredFigure, Effort, Explanation, Price};
 use study::objectives::{Harm, Objective, Verdict};
-use study::{Screened, holds};
+use study::{Consequences, Screened, holds};
 
 /// More metrics of a fix are only in the JSON.
 const MAX_METRICS: usize = 3;
@@ -56,6 +56,15 @@ pub(super) fn write(cures: &[Cure], search: &CureSearch, doc: &mut Document) {
             doc.text(Role::Command, Tone::Faint, 2, command);
         }
         write_edits(cure, cures, doc);
+    }
+    if let Some(table) = consequences_of(search) {
+        doc.heading("Consequences");
+        let (tone, verdict) = consequences::headline(table);
+        doc.paragraph(tone, 2, &verdict);
+        for line in consequences::price(table) {
+            doc.paragraph(Tone::Plain, 2, &line);
+        }
+        consequences::write(table, "consequences.csv", doc);
     }
     for (heading, lines) in
         chain(further(search), all_tried(search)).filter(|(_, lines)| !lines.is_empty())
@@ -158,6 +167,10 @@ fn other_slo(own: &CuredFigure, cure: &Cure) -> Option<String> {
     ))
 }
 
+fn consequences_of(search: &CureSearch) -> Option<&Consequences> {
+    search.table.as_ref()?.consequences.as_ref()
+}
+
 fn rejected(search: &CureSearch) -> &[String] {
     search.table.as_ref().map_or(&[], |table| &table.rejected)
 }
@@ -175,12 +188,16 @@ fn begin(cures: &[Cure], search: &CureSearch, doc: &mut Document) -> bool {
     doc.paragraph(tone, 2, &text);
     if let Some(it) = &search.deciding {
         let place = it.location.as_ref().map(|place| format!(" ({place})"));
+        let with = match &*it.better {
+            "null" => "Without it".to_owned(),
+            value => format!("With {value}"),
+        };
         let text = format!(
-            "The deciding setting is `{}`, which is {}{}. With {}, the SLOs are met (fix {}).",
+            "The deciding setting is `{}`, which is {}{}. {}, the SLOs are met (fix {}).",
             it.path,
             it.value,
             place.unwrap_or_default(),
-            it.better,
+            with,
             it.fix
         );
         doc.paragraph(Tone::Plain, 2, &text);
@@ -470,14 +487,22 @@ fn hardware(it: &Price) -> Option<String> {
 }
 
 /// The patches of each cure: `model.patch`, `model-2.patch`, `model-3.patch`, and those of imported files. `today.yaml` repeats their table.
-pub fn cure_files(it: &Explanation) -> Vec<File> {
+///
+/// # Errors
+/// When one cannot be formed, which is a defect of this crate.
+pub fn cure_files(it: &Explanation) -> Result<Vec<File>, Error> {
     let cures = it.cures.iter().zip(1..);
     let experiment = it
         .search
         .as_ref()
         .and_then(|search| search.table.as_ref()?.experiment());
-    cures
+    let table = it.search.as_ref().and_then(consequences_of);
+    let table = table
+        .map(|table| consequences::data(table).csv("consequences"))
+        .transpose()?;
+    Ok(cures
         .flat_map(|(cure, number)| advice::patches(&cure.advice, number))
         .chain(experiment.map(|text| File::new("today.yaml", text.into())))
-        .collect()
+        .chain(table)
+        .collect())
 }

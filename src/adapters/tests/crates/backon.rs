@@ -41,15 +41,13 @@ fn it_stops_at_the_attempts_and_after_what_is_not_retried_on() {
     assert_eq!(delays(&run(layer(), &[ms(0)], refused)), []);
 }
 
-/// Departure: a Fibonacci back-off stops growing once it has passed the `max`: 5 s and 3 s are 8 s,
-/// though 6 s is the most.
 #[test]
-fn a_fibonacci_backoff_adds_the_last_two_delays_and_passes_the_most_once() {
+fn a_fibonacci_backoff_adds_the_last_two_delays_up_to_the_most() {
     let with = [("fibonacci", Setting::Flag(true))];
     let backoff = exponential(ms(1000), 2.0, ms(6000));
     let log = run(backon(retry(8, backoff), &with), &[ms(0)], fails);
     let seconds: Vec<f64> = delays(&log).iter().map(|d| d.as_secs_f64()).collect();
-    assert_eq!(seconds, [1.0, 1.0, 2.0, 3.0, 5.0, 8.0, 8.0]);
+    assert_eq!(seconds, [1.0, 1.0, 2.0, 3.0, 5.0, 6.0, 6.0]);
 }
 
 proptest! {

@@ -21,6 +21,7 @@ mod explain;
 #[cfg(unix)]
 mod export;
 mod figures;
+mod first_fixes;
 mod fit;
 mod fix_table;
 #[cfg(unix)]

@@ -49,7 +49,9 @@ fn restarts_back_off_as_the_kubelets() {
     let log = limited("workers: 9", "arrivals: {deterministic: {rate: 10/s}}");
     let up = log.up("s");
     let waits = up
-        .as_chunks::<2>().0.iter()
+        .as_chunks::<2>()
+        .0
+        .iter()
         .map(|pair| (pair[1].0 - pair[0].0 - 100.0) / 1e3);
     let expected = [
         0.0, 10.0, 20.0, 40.0, 80.0, 160.0, 300.0, 300.0, 300.0, 300.0,

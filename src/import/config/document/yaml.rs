@@ -66,7 +66,11 @@ fn add(text: &str, builder: &mut Builder) -> Result<(), ParseError> {
             ParseError { line, message }
         })?;
         understood = span.byte_range().map_or(understood, |range| range.start);
-        if let Event::Scalar { value: word, style: ScalarStyle::Plain { .. }, .. } = &event
+        if let Event::Scalar {
+            value: word,
+            style: ScalarStyle::Plain { .. },
+            ..
+        } = &event
             && is_lost_key(text, understood, word)
             && let Some((line, message)) = model::likely_syntax_error(text, understood, understood)
         {
@@ -136,8 +140,15 @@ struct Builder {
 impl Builder {
     fn event(&mut self, event: Event<'_>, line: usize) -> Result<(), ParseError> {
         match event {
-            Event::Scalar { value: text, style, anchor_id: anchor, tag, .. } => {
-                let nothing = matches!(style, ScalarStyle::Plain { .. }) && matches!(&*text, "" | "~" | "null");
+            Event::Scalar {
+                value: text,
+                style,
+                anchor_id: anchor,
+                tag,
+                ..
+            } => {
+                let nothing = matches!(style, ScalarStyle::Plain { .. })
+                    && matches!(&*text, "" | "~" | "null");
                 let value = if nothing {
                     Value::Null
                 } else {
@@ -146,8 +157,16 @@ impl Builder {
                 let node = Node::new(line + self.lines_before, value);
                 self.add(tagged(node, known(tag.as_deref())), anchor)
             }
-            Event::SequenceStart { anchor_id: anchor, tag, .. } => self.open(line, anchor, tag.as_deref(), false),
-            Event::MappingStart { anchor_id: anchor, tag, .. } => self.open(line, anchor, tag.as_deref(), true),
+            Event::SequenceStart {
+                anchor_id: anchor,
+                tag,
+                ..
+            } => self.open(line, anchor, tag.as_deref(), false),
+            Event::MappingStart {
+                anchor_id: anchor,
+                tag,
+                ..
+            } => self.open(line, anchor, tag.as_deref(), true),
             Event::SequenceEnd { .. } | Event::MappingEnd { .. } => {
                 let Some(open) = self.open.pop() else {
                     return Ok(());
@@ -164,7 +183,9 @@ impl Builder {
                 let node = Node::new(open.line + self.lines_before, value);
                 self.add(tagged(node, open.tag), open.anchor)
             }
-            Event::Alias { anchor_id: anchor, .. } => {
+            Event::Alias {
+                anchor_id: anchor, ..
+            } => {
                 let node = self.anchors.get(&anchor).cloned().unwrap_or_default();
                 self.nodes += node.size();
                 self.add(node, 0)

@@ -72,6 +72,7 @@ record! {
         /// Where the buckets of a time window begin.
         optional alignment: Alignment = "epoch",
         /// The kinds of failure that count; all when absent.
+        #[role(Tuning)]
         optional failure_on: List<OutcomeSet>,
         /// The kinds of failure that count neither as failures nor as successes.
         optional ignore_on: List<OutcomeSet>,

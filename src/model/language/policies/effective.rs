@@ -21,7 +21,7 @@ static SCHEMA: LazyLock<(Json, Map<String, Json>)> = LazyLock::new(|| {
 });
 
 /// The layers of a policy as a model would write them, with the presets of the policy written out, and with the
-/// effective value of every key that has a [`Role`]. `None` if the model has no such policy.
+/// effective value of every key that has a [`Role`] and is no list. `None` if the model has no such policy.
 ///
 /// A set of a layer's key to its value here changes nothing. A map that comes from a layer's `preset`, such as a
 /// `window` or a `budget`, must be set as a whole. A key is absent if no value can say what it does, as for an

@@ -35,6 +35,7 @@ record! {
         /// How the back-off is randomised.
         optional jitter: JitterShape = "none",
         /// The kinds of failure that are retried; all but `rejected` when absent.
+        #[role(Tuning)]
         optional retry_on: List<OutcomeSet, 1>,
         /// A limit on the retries of all calls together.
         optional budget: Nullable<BudgetShape> = "none",

@@ -62,6 +62,7 @@ record! {
         #[limit(absent: high rounds)]
         optional success_before_passing: Count<0, 1_000_000> = "1",
         /// The endpoint that a check runs like a request; when absent, the instance responds at once.
+        #[role(Tuning)]
         optional endpoint: String,
         /// The time without a report of the instance after which the check is critical.
         #[role(Tuning)]

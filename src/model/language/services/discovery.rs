@@ -100,6 +100,7 @@ record! {
         #[limit(unnoticed: high detail)]
         optional panic_threshold: Ratio = "0%",
         /// The endpoint that a probe runs like a request; when absent, the instance responds at once.
+        #[role(Tuning)]
         #[limit(dropped: high bound)]
         optional endpoint: String,
     }

@@ -157,6 +157,7 @@ record! {
         default failures: Count<1, 1_000_000> = "3",
         /// The endpoint of the service that a probe calls, queueing like a request; when absent an instance
         /// responds at once, unless it is paused.
+        #[role(Tuning)]
         #[limit(restarts: high detail in liveness, dropped: high bound in readiness)]
         optional endpoint: String,
     }

@@ -74,6 +74,7 @@ record! {
         /// Adds workers one by one while requests wait, up to `workers`; all are there when absent.
         optional worker_growth: worker_growth::WorkerGrowthShape,
         /// Whether a request holds its worker while it waits for calls.
+        #[role(Design)]
         optional threading: Threading = "blocking",
         /// How requests share the workers; when absent `processor_sharing` with `cores`, `quota`, `cpu_share` or an
         /// autoscaler by `cpu`, else `fcfs`.

@@ -39,6 +39,7 @@ record! {
         #[limit(not_ejected: high bound)]
         optional panic_threshold: Ratio = "50%",
         /// The kinds of failure that count against an instance; all but `aborted` and `conflict` when absent.
+        #[role(Tuning)]
         optional failure_on: List<OutcomeSet, 1>,
         /// Whose rules decide where Envoy, gRPC and nginx differ.
         optional rules: EjectionRules = "envoy",

@@ -2,23 +2,71 @@
 
 use crate::{FailoverAgent, MessageQueue, Model, Sharing, Sources, effective_layers};
 use clock::Duration;
+use policy::config::LayerConfig;
+use policy::{Outcome, OutcomeSet};
 use serde_json::{Value, json};
 
 /// The value at a path. That of a policy, a service or a queue has the keys that its presets imply.
 pub fn effective_value(model: &Model, sources: &Sources, path: &str) -> Option<Value> {
     let implied = match Vec::from_iter(path.split('.'))[..] {
-        ["policies", name] => return effective_layers(model, name),
-        ["services", name] => agent_values(
-            model,
-            model
+        ["policies", name] => return layers_with_kinds(model, name),
+        ["services", name] => {
+            let id = model
                 .services
                 .iter()
-                .position(|service| service.name == name)?,
-        ),
+                .position(|service| service.name == name)?;
+            let mut own = sources.json(path)?;
+            for place in ["/outlier_ejection", "/balancer/outlier_ejection"] {
+                if let (Some(Value::Object(keys)), Some(ejection)) = (
+                    own.pointer_mut(place),
+                    &model.services[id].balancing.outlier_ejection,
+                ) {
+                    keys.entry("failure_on")
+                        .or_insert(kinds(ejection.failure_on));
+                }
+            }
+            return Some(filled(own, agent_values(model, id)));
+        }
         ["queues", name] => queue_values(model.queues.iter().find(|queue| queue.name == name)?),
         _ => Value::Null,
     };
     Some(filled(sources.json(path)?, implied))
+}
+
+/// The layers of a policy, with the kinds of failure that its retries and breakers react to.
+fn layers_with_kinds(model: &Model, name: &str) -> Option<Value> {
+    let Value::Array(layers) = effective_layers(model, name)? else {
+        return None;
+    };
+    let policy = model.policies.iter().find(|policy| policy.name == name)?;
+    let all = layers
+        .into_iter()
+        .zip(&policy.config.layers)
+        .map(|(layer, config)| match config {
+            LayerConfig::Retry(it) => {
+                filled(layer, json!({"retry": {"retry_on": kinds(it.retry_on)}}))
+            }
+            LayerConfig::CircuitBreaker(it) => filled(
+                layer,
+                json!({"circuit_breaker": {"failure_on": kinds(it.failure_on)}}),
+            ),
+            _ => layer,
+        });
+    Some(all.collect())
+}
+
+fn kinds(set: OutcomeSet) -> Value {
+    let own = Outcome::FAILURES
+        .into_iter()
+        .filter(|kind| set.contains(*kind));
+    Value::from_iter(own.map(|kind| match kind {
+        Outcome::Rejected if !set.splits_rejected() => kind.name(),
+        Outcome::Rejected if set.union(OutcomeSet::REJECTED_BY_CALLER) == set => {
+            "rejected_by_caller"
+        }
+        Outcome::Rejected => "rejected_by_callee",
+        _ => kind.name(),
+    }))
 }
 
 /// What the preset of a standby implies.

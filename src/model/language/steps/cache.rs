@@ -30,6 +30,7 @@ record! {
         #[limit(missed: low bound)]
         optional ttl: NonZero,
         /// What it holds when the run begins.
+        #[role(Design)]
         default starts: CacheStart = "empty",
         /// Whether all instances use one cache, which outlives them, as in Redis.
         default shared: bool = "false",
@@ -69,6 +70,7 @@ record! {
     /// Removes entries from all caches that the instance uses.
     InvalidateStep {
         /// Which ones.
+        #[role(Design)]
         required invalidate: Entries,
     }
 }

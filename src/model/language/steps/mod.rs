@@ -85,6 +85,7 @@ record! {
         #[role(World)]
         optional per_request: bool,
         /// A variable by which that is multiplied.
+        #[role(Design)]
         optional per: String,
     }
 }
@@ -99,6 +100,7 @@ record! {
         #[role(World)]
         optional per_request: bool,
         /// A variable by which that is multiplied.
+        #[role(Design)]
         optional per: String,
     }
 }
@@ -110,6 +112,7 @@ record! {
         #[role(Cost)]
         required pause: Distribution,
         /// A variable by which that is multiplied.
+        #[role(Design)]
         optional per: String,
     }
 }
@@ -189,6 +192,7 @@ record! {
         #[limit(waiting: high detail)]
         required times: Count<0, 1_000_000>,
         /// A variable by which that is multiplied.
+        #[role(Design)]
         optional per: String,
         /// The steps of a round.
         required steps: List<Step>,

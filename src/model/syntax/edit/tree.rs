@@ -39,8 +39,12 @@ impl WrittenValue {
             let (event, span) = event.ok()?;
             Some((event, span.byte_range()?))
         });
-        let is_start =
-            |event: &Event<'_>| matches!(event, Event::StreamStart { .. } | Event::DocumentStart { .. });
+        let is_start = |event: &Event<'_>| {
+            matches!(
+                event,
+                Event::StreamStart { .. } | Event::DocumentStart { .. }
+            )
+        };
         let events: Box<Events<'_>> = Box::new(events.filter(move |(event, _)| !is_start(event)));
         Self::read(text, &mut events.peekable(), &mut BTreeMap::new())
     }
@@ -54,14 +58,19 @@ impl WrittenValue {
         let anchor = events.next_if(|(next, _)| matches!(next, Event::Anchor { .. }));
         let mut is_flow = false;
         let value = match &event {
-            Event::Scalar { value: word, style, .. } => {
+            Event::Scalar {
+                value: word, style, ..
+            } => {
                 range.end = range.start + text.get(range.clone())?.trim_end().len();
                 Value::Scalar(word.to_string(), matches!(style, ScalarStyle::Plain { .. }))
             }
             Event::Alias { anchor_id: id, .. } => Value::Alias(Rc::clone(anchors.get(id)?)),
             Event::SequenceStart { style, .. } | Event::MappingStart { style, .. } => {
                 let mut inner = Vec::new();
-                while !matches!(events.peek()?.0, Event::SequenceEnd { .. } | Event::MappingEnd { .. }) {
+                while !matches!(
+                    events.peek()?.0,
+                    Event::SequenceEnd { .. } | Event::MappingEnd { .. }
+                ) {
                     inner.push(Self::read(text, events, anchors)?);
                 }
                 let (_, close) = events.next()?;

@@ -99,7 +99,13 @@ impl Builder<'_> {
                     .help("a file may have only one: remove everything from `---` on");
                 None
             }
-            Event::Scalar { value, style, anchor_id: anchor, tag, .. } => {
+            Event::Scalar {
+                value,
+                style,
+                anchor_id: anchor,
+                tag,
+                ..
+            } => {
                 self.refuse_tag(tag.is_some(), at);
                 let plain = matches!(style, ScalarStyle::Plain { .. });
                 let value = if plain {
@@ -120,11 +126,19 @@ impl Builder<'_> {
                 };
                 self.add(Node::new(kind, at), anchor, 1)
             }
-            Event::SequenceStart { anchor_id: anchor, tag, .. } => {
+            Event::SequenceStart {
+                anchor_id: anchor,
+                tag,
+                ..
+            } => {
                 self.refuse_tag(tag.is_some(), at);
                 self.open(at, anchor, Collection::List(Vec::new()))
             }
-            Event::MappingStart { anchor_id: anchor, tag, .. } => {
+            Event::MappingStart {
+                anchor_id: anchor,
+                tag,
+                ..
+            } => {
                 self.refuse_tag(tag.is_some(), at);
                 let map = Collection::Map {
                     entries: Vec::new(),
@@ -134,7 +148,9 @@ impl Builder<'_> {
                 self.open(at, anchor, map)
             }
             Event::SequenceEnd { .. } | Event::MappingEnd { .. } => self.close(at),
-            Event::Alias { anchor_id: anchor, .. } => match self.anchors.get(anchor).cloned().flatten() {
+            Event::Alias {
+                anchor_id: anchor, ..
+            } => match self.anchors.get(anchor).cloned().flatten() {
                 Some((node, size)) => self.add(node, 0, size),
                 None => {
                     self.problem(at, "this alias refers to a value that contains it");

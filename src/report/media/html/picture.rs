@@ -15,10 +15,7 @@ const TIGHT: usize = 12;
 const BLACK: Rgb = Rgb(0, 0, 0);
 
 /// Draws charts below each other. Strips that several of them have, such as the load, are drawn once.
-pub(crate) fn draw<'a>(
-    pictures: impl IntoIterator<Item = &'a Picture>,
-    plots: &mut Plots,
-) -> Html {
+pub(crate) fn draw<'a>(pictures: impl IntoIterator<Item = &'a Picture>, plots: &mut Plots) -> Html {
     let mut known: Vec<&str> = Vec::new();
     html! { @for picture in pictures { @match &picture.body {
         Body::Column(all) => @for (at, plot) in all.iter().enumerate() {

@@ -4,7 +4,7 @@
 use super::graph::{Graph, Part, crossings};
 use super::over_time::{self, per_window, total};
 use crate::media::chart::picture::{Body, Group, Picture, Strips};
-use crate::media::chart::plot::{Axis, Band, FAILING, Plot, Shade, highest, measure};
+use crate::media::chart::plot::{Axis, FAILING, Plot, highest, measure};
 use crate::units::seconds;
 use itertools::Itertools;
 use study::falls_short;
@@ -42,20 +42,17 @@ pub(super) fn picture(record: &RunRecord) -> Option<Picture> {
         strips: vec![row.strip(series, &x)],
     });
     let (groups, window) = (groups.collect(), per_window("", record));
-    let about =
-        format!("shaded: more than 5 % of its calls failed, and more than usual · {window}");
+    let about = format!("failed calls, where over 5 % and more than usual · {window}");
     let body = Body::Strips(Strips { groups, arrows });
     Some(Picture::new("cascade", &title, &about, body).with_source(&record.model))
 }
 
 impl Row<'_> {
-    /// The share that failed, with the spans above the threshold shaded: `29 s · up to 87 %`.
+    /// The share that failed, and for how long that was above the threshold: `29 s · up to 87 %`.
     fn strip(&self, series: &Series, x: &Axis) -> Plot {
         let windows: usize = self.spans.iter().map(|(from, to)| to - from).sum();
         let time = |windows: usize| windows as f64 * series.window_s;
-        let band = |&(from, to)| Band::new("", [from, to].map(time), Shade::Failing);
         let mut plot = over_time::strip(series, measure::CALLS_FAILING, self.failing, 1.0);
-        plot.bands.extend(self.spans.iter().map(band));
         // Its time axis differs from that of the other charts.
         (plot.group, plot.x) = ("cascade", x.clone());
         let (length, peak) = (seconds(time(windows)), highest(self.failing) * 100.0);

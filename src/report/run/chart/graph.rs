@@ -86,6 +86,21 @@ impl<'a> Graph<'a> {
             (part.failing, part.ended) = windows
                 .map(|(good, bad)| (bad / (good + bad), (good + bad) * per_window))
                 .unzip();
+            // A fallback hides the failures of a service that is down from its calls.
+            let up = record
+                .series
+                .services
+                .get(part.name)
+                .filter(|_| !part.is_workload);
+            for (failing, up) in part
+                .failing
+                .iter_mut()
+                .zip(up.into_iter().flat_map(|it| &it.instances_up))
+            {
+                if *up == 0.0 && failing.is_finite() {
+                    (*failing, part.is_shielded) = (1.0, false);
+                }
+            }
         }
         Self {
             parts,

@@ -175,7 +175,8 @@ impl<'a> Design<'a> {
         let estimate = self.record.estimate(cell, figure);
         estimate.mean.filter(|mean| mean.is_finite())?;
         crate::sweep::choice::recovered(self.record, cell, figure)
-                .is_none_or(|share| share == 1.0).then_some(estimate)
+            .is_none_or(|share| share == 1.0)
+            .then_some(estimate)
     }
 
     /// An estimate with the digits that the tables give it.

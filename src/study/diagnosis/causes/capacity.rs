@@ -106,7 +106,7 @@ fn overload(case: &Case<'_>) -> Option<String> {
     {
         format!("a traffic spike of `{workload}` takes all {resource} of `{at}`")
     } else {
-        format!("`{at}` at times has no free {resource}")
+        format!("an instance of `{at}` at times has no free {resource}")
     };
     Some(case.with_holders(state))
 }

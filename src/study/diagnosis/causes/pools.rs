@@ -85,7 +85,7 @@ fn pool(case: &Case<'_>) -> Option<String> {
                 format!("`{holder}`")
             });
         return Some(format!(
-            "requests for `{at}` queue behind an exclusive `hold`, which waits for {holder}"
+            "requests that need `{at}` queue behind an exclusive `hold`, which waits for {holder}"
         ));
     }
     Some(case.with_holders(format!("the pool `{at}` has no free connections")))

@@ -3,6 +3,7 @@
 use crate::measure::objectives::{ObjectiveVerdict, Verdict};
 use crate::record::Estimate;
 use crate::record::advice::Unsaved;
+use crate::record::consequences::Consequences;
 use crate::record::keywords::keywords;
 use crate::record::ranking::{Lead, RankInput};
 use schemars::JsonSchema;
@@ -134,6 +135,9 @@ pub struct FixTable {
     /// What `harder_triggers` changes: each key with its value in the model, and the harder one.
     #[serde(default)]
     pub doubled: Vec<[String; 3]>,
+    /// What each fix does and costs, as `compare` has it; null without a fix, and in results of older versions.
+    #[serde(default)]
+    pub consequences: Option<Consequences>,
     /// Only with `--verbose`, and only for a trigger that has a size.
     pub border: Option<Border>,
     #[serde(skip)]

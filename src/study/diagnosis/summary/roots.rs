@@ -105,7 +105,8 @@ fn first_causes(
             .is_some_and(|start| start + MAX_QUIET_WINDOWS <= starts[b])
     };
     let first_cause = |(key, witness): (&Key, &Witness<'_>)| {
-        let load = (is_burst && witness.mechanism.grows_with_load()).then_some(key_of_mechanism(record, witness))?;
+        let load = (is_burst && witness.mechanism.grows_with_load())
+            .then_some(key_of_mechanism(record, witness))?;
         match key.0 {
             R::Deployment | R::Config => is_earlier(&load, key).then_some(load),
             R::Capacity | R::HotInstance | R::ColdCache => {

@@ -10,6 +10,7 @@ mod own;
 mod places;
 mod rates;
 mod stage;
+mod standard;
 mod yaml;
 
 pub(crate) use entry::{DEPLOYMENTS, Entry, FAULTS, Hit, PUSHES, Size, Way};
@@ -20,6 +21,7 @@ pub(crate) use places::dependencies;
 pub use rates::Rate;
 pub(crate) use rates::{SECTION, YEAR, manual_recovery, paths_of};
 pub(crate) use stage::{Level, Stage};
+pub(crate) use standard::{SLOW, double_load, faults_of_service};
 pub(crate) use yaml::yaml;
 
 use crate::trials::scales;

@@ -2,21 +2,16 @@
 
 use super::Version;
 use crate::search::catalogue::{
-    DEPLOYMENTS, Entry, FAULTS, Kind, Level, Mirrors, PUSHES, Scope, Stage, Way, catalogue,
-    dependencies, surging,
+    DEPLOYMENTS, Entry, FAULTS, Kind, Level, Mirrors, PUSHES, SLOW, Scope, Stage, Way, catalogue,
+    dependencies, double_load,
 };
 use crate::trials::times::Times;
-use clock::Duration;
-use model::{Loaded, Model, Part, Place, Scenario, ServiceId, Set, call_sites};
+use model::{Model, Part, Place, Scenario, ServiceId, Set, call_sites};
 use std::collections::BTreeMap;
 
-const SURGE: f64 = 2.0;
 /// Beside those of the catalogue, and whatever `failure_rates` say.
 const OF_A_SERVICE: [Way; 4] = [Way::Refusing, Way::Silent, SLOW, Way::Failing(0.2)];
 const OF_AN_INSTANCE: [Way; 2] = [Way::Refusing, Way::Silent];
-const SLOW: Way = Way::Slow(5.0);
-/// A full garbage collection, which a hasty failure detector takes for a crash.
-const BRIEF_PAUSE: Duration = Duration::from_millis(600);
 
 /// So many faults of changed services are run however long that takes.
 const REQUIRED: usize = 12;
@@ -47,7 +42,7 @@ pub(super) fn cases(versions: &[Version<'_>; 2], scenarios: &[Scenario]) -> Vec<
     if peak.iter().any(|stage| stage.is_held) {
         cases.push(staged("peak load", [old, new], &peak, &[None, None]));
     }
-    let surges = [old, new].map(surge);
+    let surges = [old, new].map(double_load);
     if surges.iter().all(Option::is_some) {
         cases.push(staged(OVERLOAD, [old, new], &peak, &surges));
     }
@@ -80,30 +75,6 @@ pub(super) fn cases(versions: &[Version<'_>; 2], scenarios: &[Scenario]) -> Vec<
         cases.push(case);
     }
     cases
-}
-
-/// The names and the sets of the faults that a change of one service must face.
-pub(crate) fn faults_of_service(loaded: &Loaded, service: ServiceId) -> Vec<(String, Vec<Set>)> {
-    let (model, stage) = (&loaded.model, Stage::of(loaded, Level::Peak));
-    let own = &model.services[service];
-    let instance = Place::Instance(service, if own.has_leader() { Place::LEADER } else { 0 });
-    let of_instance =
-        [Way::Silent, Way::Paused(Some(BRIEF_PAUSE))].map(|way| Entry::at(model, instance, way));
-    let of_service =
-        [SLOW, Way::Failing(0.2)].map(|way| Entry::at(model, Place::Service(service), way));
-    let of_instance = of_instance.into_iter().filter(|_| own.instances > 1);
-    Vec::from_iter(
-        of_instance
-            .chain(of_service)
-            .chain(surge(model))
-            .map(|entry| {
-                let length = stage.brief(model, Some(&entry));
-                (
-                    entry.label(),
-                    stage.passing(Some(&entry), stage.onset, length).sets(),
-                )
-            }),
-    )
 }
 
 /// The same fault for both models. The old one stays calm while a service fails that it does not have.
@@ -229,11 +200,6 @@ fn staged(name: &str, models: [&Model; 2], stages: &[Stage; 2], entries: &Fault)
         moved: None,
         is_required: true,
     }
-}
-
-fn surge(model: &Model) -> Option<Entry> {
-    let all = surging(model);
-    (!all.is_empty()).then(|| Entry::surge(model, &all, SURGE))
 }
 
 /// The faults and the scenarios of the changed model, for both models: a new fault is no regression.

@@ -7,7 +7,6 @@ mod cases;
 mod judge;
 mod record;
 
-pub(crate) use cases::faults_of_service;
 pub use record::{Change, ChangeCase, ChangeOutcome, ChangedFigure, Dependence};
 
 use crate::StudyError;

@@ -66,7 +66,12 @@ impl Amount {
             Self::Share(_) => factor >= 0.25,
             _ => true,
         };
-        let amounts = factors.iter().map(|factor| (*factor, self.times(*factor)));
+        let amounts = factors.iter().map(|&factor| match self.times(factor) {
+            Self::Count(count) if factor < 0.1 && self.times(0.1).value() > MIN_MODEST_COUNT => {
+                (factor, Self::Count(count.max(MIN_MODEST_COUNT)))
+            }
+            new => (factor, new),
+        });
         let moved = amounts.filter(|(factor, new)| {
             (new.value() - self.value()) * (factor - 1.0) > 0.0 && is_modest(*factor, *new)
         });

@@ -188,11 +188,11 @@ fn amounts<'l>(levers: &'l [Lever], limit: &FiredLimit) -> Vec<&'l Edit> {
 
 /// Whether a lever gives a limit another value, and does nothing else.
 fn moves(lever: &Lever, limit: &str) -> bool {
-    use Recipe::{Drain, MinInstances, PushedValue, RedeliveryBackoff, Scale, ShallowProbe};
+    use Recipe::{Drain, MinInstances, PushedValue, RedeliveryBackoff, Scale};
     let is_a_value = match lever.id {
         Id::Apply(recipe) => matches!(
             recipe,
-            Drain | MinInstances | PushedValue | RedeliveryBackoff | Scale | ShallowProbe
+            Drain | MinInstances | PushedValue | RedeliveryBackoff | Scale
         ),
         Id::Set(_) => lever.paths().contains(&limit),
         _ => true,

@@ -47,7 +47,7 @@ pub(super) fn bundles(singles: &[Candidate]) -> Vec<Candidate> {
                 is_for_every_hop
                     || single.scope == Scope::Named && single.relevance >= BUNDLED * most
             });
-            // The last step of a change is never dropped, so the most relevant one comes last.
+            // The last step of a change is the last to be dropped, so the most relevant one comes last.
             let levers = Vec::from_iter(
                 alike
                     .iter()

@@ -15,13 +15,14 @@ const MAX_NAMED: usize = 4;
 /// A kind of change. A key is that of the language below its owner, without users' names: `pools.size`.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
 pub(crate) enum Id<Key = String> {
+    /// Of a list of words, it adds one.
     Raise(Key),
     Lower(Key),
     /// Chooses another word.
     Set(Key),
     /// Takes less time or memory.
     Cut(Key),
-    /// Removes a bug.
+    /// Removes a bug, or a name that the file states.
     Mend(Key),
     Apply(Recipe),
     /// The user has written it.
@@ -39,11 +40,10 @@ impl Id {
             | Self::Set(key)
             | Self::Cut(key)
             | Self::Mend(key) => key.split('.').next().unwrap_or(key),
-            Self::Apply(
-                Retry | RetryWithTimeout | RetryWithBackoff | RetryAnyFailure | RetryBudget
-                | Backoff,
-            ) => "retry",
-            Self::Apply(Optional | Fallback | FailFast | Degrade) => "fallback",
+            Self::Apply(Retry | RetryWithTimeout | RetryWithBackoff | RetryBudget | Backoff) => {
+                "retry"
+            }
+            Self::Apply(Fallback | FailFast | Degrade) => "fallback",
             Self::Apply(Breaker) => "circuit_breaker",
             Self::Apply(RedeliveryBackoff) => "redelivery",
             Self::Apply(Drain) => "shutdown",
@@ -97,6 +97,8 @@ pub(crate) struct Lever {
     pub(super) is_stated: bool,
     /// If it moves one key: the value that this has in the model.
     pub(super) today: Option<String>,
+    /// It takes the place of this one if the model is not valid with this one alone.
+    pub(super) in_step: Option<Arc<Self>>,
 }
 
 impl Lever {
@@ -123,12 +125,12 @@ impl Lever {
     }
 
     pub(super) fn adds_attempts(&self) -> bool {
-        use Recipe::{Hedge, Retry, RetryAnyFailure, RetryWithBackoff, RetryWithTimeout};
+        use Recipe::{Hedge, Retry, RetryWithBackoff, RetryWithTimeout};
         match &self.id {
-            Id::Raise(key) => key.ends_with(".attempts"),
+            Id::Raise(key) => key.ends_with(".attempts") || key == "retry.retry_on",
             id => matches!(
                 id,
-                Id::Apply(Hedge | Retry | RetryAnyFailure | RetryWithBackoff | RetryWithTimeout)
+                Id::Apply(Hedge | Retry | RetryWithBackoff | RetryWithTimeout)
             ),
         }
     }

@@ -232,7 +232,7 @@ impl<'a> Question<'a> {
         table::fill(
             record.table.get_or_insert_default(),
             &trial,
-            &shortlist.rows(),
+            &shortlist.entries(),
             plan.has_border,
         )?;
         if cost.is_cheap() {
@@ -290,10 +290,14 @@ impl<'a> Question<'a> {
                 continue;
             }
             let found = search.found();
+            let full = found.iter().filter(|found| found.is_full_fix());
+            shortlist.propose((trial, screen), full.clone(), count)?;
+            // The change that is nearest to the root cause is tested however far-fetched it is.
+            let nearest = full.min_by(|a, b| a.irrelevance.total_cmp(&b.irrelevance));
             shortlist.propose(
                 (trial, screen),
-                found.iter().filter(|found| found.is_full_fix()),
-                count,
+                nearest.into_iter().filter(|_| trial.cost.fits_a_screen()),
+                1,
             )?;
             if !has_widened || shortlist.has_fix() {
                 break;

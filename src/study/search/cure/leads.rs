@@ -12,7 +12,7 @@ use crate::record::mechanism::{Mechanism, Role};
 use crate::record::{RunRecord, edge};
 use crate::search::{is_within, overlap};
 use itertools::{Itertools, izip};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Against the first root cause of an incident, the weight of what holds it up, made it worse, or lies on its way.
 const SECONDARY: f64 = 0.7;
@@ -53,6 +53,8 @@ pub(crate) struct Leads {
     overloads: BTreeMap<String, f64>,
     /// By the path of an endpoint: its attempts, as a share of those of the service's busiest one.
     traffic: BTreeMap<String, f64>,
+    /// The kinds of failure that calls have had; `None` without a run.
+    failures: Option<BTreeSet<String>>,
 }
 
 impl Leads {
@@ -63,6 +65,12 @@ impl Leads {
     pub(super) fn of_diagnosis(diagnosis: &Diagnosis, record: &RunRecord) -> Self {
         let mut leads = Self::default();
         leads.add_traffic(record);
+        let kinds = record
+            .series
+            .edges
+            .values()
+            .flat_map(|edge| edge.failed.keys());
+        leads.failures = Some(kinds.map(ToString::to_string).collect());
         let has_miss = diagnosis
             .incidents
             .iter()
@@ -187,7 +195,7 @@ impl Leads {
         }
         // A bug or a flush hurts even in an endpoint that is seldom called.
         let scales_with_traffic =
-            |lever: &Lever| !matches!(lever.id, Id::Mend(_) | Id::Apply(Recipe::InvalidateKey));
+            |lever: &Lever| !matches!(lever.id, Id::Mend(_)) && lever.id.family() != "invalidate";
         for (lever, (_, relevance)) in levers
             .iter()
             .zip(&mut all)
@@ -201,6 +209,13 @@ impl Leads {
     /// Whether the limit at a path has fired.
     pub(super) fn has_fired(&self, path: &str) -> bool {
         self.limits.contains_key(path)
+    }
+
+    /// Whether calls may fail in this way.
+    pub(super) fn may_fail(&self, kind: &str) -> bool {
+        self.failures
+            .as_ref()
+            .is_none_or(|seen| seen.contains(kind))
     }
 
     /// That of the strongest lead at a service or a queue; 0 if there is none.

@@ -4,7 +4,7 @@ use super::trial::{Entry, Trial};
 use crate::StudyError;
 use crate::measure::objectives::Verdict;
 use crate::measure::sample::ERROR;
-use crate::search::change::faults_of_service;
+use crate::search::catalogue::faults_of_service;
 use crate::trials::conditions::Conditions;
 use crate::trials::effort::Effort;
 use crate::trials::regression::{Regression, Rules, Worse, regressions};

@@ -40,13 +40,14 @@ const SHEDDING: Remedies = &[
 ];
 const LESS_WORK: Remedies = &[
     Apply(Cache),
-    Apply(ConstantWork),
+    Mend("per"),
+    Mend("repeat.per"),
     Cut("compute"),
     Cut("wait"),
 ];
 #[rustfmt::skip]
 const ISOLATION: Remedies = &[
-    Lower("timeout"), Apply(Timeout), Apply(Breaker), Apply(Bulkhead), Apply(FailFast), Apply(Optional),
+    Lower("timeout"), Apply(Timeout), Apply(Breaker), Apply(Bulkhead), Apply(FailFast),
 ];
 #[rustfmt::skip]
 const AVOIDANCE: Remedies = &[
@@ -55,10 +56,10 @@ const AVOIDANCE: Remedies = &[
 ];
 const WAITING_OUT: Remedies = &[
     Apply(RetryWithBackoff),
-    Apply(RetryAnyFailure),
+    Raise("retry.retry_on"),
     Raise("retry"),
 ];
-const DOING_WITHOUT: Remedies = &[Apply(Optional), Apply(Fallback)];
+const DOING_WITHOUT: Remedies = &[Apply(Fallback)];
 const REDUNDANCY: Remedies = &[
     Apply(DisruptionBudget),
     Apply(SecondInstance),
@@ -68,7 +69,7 @@ const REDUNDANCY: Remedies = &[
 ];
 #[rustfmt::skip]
 const FEWER_RETRIES: Remedies = &[
-    Apply(RetryBudget), Apply(Backoff), Lower("retry.attempts"), Apply(Breaker), Apply(NoRetry), Raise("hedge.delay"),
+    Apply(RetryBudget), Apply(Backoff), Lower("retry.attempts"), Apply(Breaker), Lower("retry.retry_on"), Apply(NoRetry), Raise("hedge.delay"),
 ];
 #[rustfmt::skip]
 const CONSUMERS: Remedies = &[
@@ -81,7 +82,7 @@ const CONSUMERS: Remedies = &[
 const PROTECTIONS: Remedies = &[
     Apply(Timeout), Lower("timeout"), Apply(RetryBudget), Apply(RedeliveryBackoff), Apply(Breaker), Apply(Bulkhead), Apply(ConcurrencyLimit), Apply(PriorityShedding),
     Lower("queue.capacity"), Set("abandoned"), Set("once"),
-    Apply(EjectionIgnoresErrors), Apply(InvalidateKey), Apply(ReuseConnection), Apply(ShallowProbe), Apply(ShorterHold), Apply(SingleWriter),
+    Lower("outlier_ejection.failure_on"), Set("invalidate"), Apply(ReuseConnection), Mend("liveness"), Mend("discovery"), Apply(ShorterHold), Apply(SingleWriter),
 ];
 
 pub(super) fn is_usual_protection(id: &Id) -> bool {
@@ -127,13 +128,13 @@ pub(super) fn of(cue: Cue) -> &'static [Remedies] {
             Lower("strategy"), Raise("strategy"), Apply(Block), Apply(ShorterPauses),
         ]],
         Cue::Demand => return &[&[
-            Set("cache.coalesce"), Apply(ServeStale), Apply(SpreadBatch), Apply(SpreadTtl), Apply(InvalidateKey), Apply(WarmCache), Raise("cache"),
+            Set("cache.coalesce"), Apply(ServeStale), Apply(SpreadBatch), Apply(SpreadTtl), Set("invalidate"), Set("cache.starts"), Raise("cache"),
             Raise("periodic"), Cut("repeat.times"), Mend("to_all"), Apply(JitterWaits), Apply(LimitPerKey), Apply(RefuseMinor), Cut("by"), Cut("rises"),
         ]],
     };
     match mechanism {
         M::Workers => &[
-            &[Apply(SlowStart), Raise("workers"), Apply(Async)], HARDWARE,
+            &[Apply(SlowStart), Raise("workers"), Set("threading")], HARDWARE,
             &[Apply(OwnInstances), Apply(TimeLimit), Raise("queue.capacity"), Apply(Balancer)], SHEDDING, LESS_WORK,
         ],
         M::Cores => &[&[Apply(SlowStart)], HARDWARE, &[Apply(Balancer), Apply(OwnInstances)], SHEDDING, LESS_WORK],
@@ -145,7 +146,7 @@ pub(super) fn of(cue: Cue) -> &'static [Remedies] {
             &[Apply(ConcurrencyLimit), Lower("workers"), Lower("pools.size"), Apply(Bulkhead), Cut("contention")], HARDWARE, LESS_WORK,
         ],
         M::SelfTime | M::Wait => &[
-            &[Apply(Balancer), Apply(Ejection), Lower("timeout"), Apply(ConstantWork), Apply(Hedge), Apply(RetryWithTimeout), Apply(TimeLimit)],
+            &[Apply(Balancer), Apply(Ejection), Lower("timeout"), Mend("per"), Mend("repeat.per"), Apply(Hedge), Apply(RetryWithTimeout), Apply(TimeLimit)],
             LESS_WORK, DOING_WITHOUT, &[Raise("pools.min_size")],
         ],
         M::ColdCode => &[&[Apply(SlowStart), Apply(SurgeRollout), Raise("strategy")], HARDWARE],
@@ -166,8 +167,8 @@ pub(super) fn of(cue: Cue) -> &'static [Remedies] {
             WAITING_OUT, &[Raise("instances")],
         ],
         M::Blocked => &[HARDWARE],
-        M::CircuitBreaker | M::TrialCalls => &[&[Set("circuit_breaker.released"), Set("circuit_breaker.scope"), Apply(BreakerIgnoresErrors)]],
-        M::Ejection => &[&[Apply(EjectionIgnoresErrors), Raise("outlier_ejection.consecutive"), Lower("outlier_ejection.base_ejection_time")]],
+        M::CircuitBreaker | M::TrialCalls => &[&[Set("circuit_breaker.released"), Set("circuit_breaker.scope"), Lower("circuit_breaker.failure_on")]],
+        M::Ejection => &[&[Lower("outlier_ejection.failure_on"), Raise("outlier_ejection.consecutive"), Lower("outlier_ejection.base_ejection_time")]],
         M::Retries => &[FEWER_RETRIES, SHEDDING],
         M::AbandonedWork => &[&[Set("abandoned"), Apply(Deadline), Lower("queue.capacity"), Apply(ConcurrencyLimit), Set("queue.discipline")], FEWER_RETRIES],
         M::Errors => &[&[Apply(Ejection), Apply(DeepProbe), Apply(Retry), Raise("retry.attempts"), Apply(Hedge), Cut("by"), Cut("rises")], WAITING_OUT, DOING_WITHOUT],
@@ -178,8 +179,8 @@ pub(super) fn of(cue: Cue) -> &'static [Remedies] {
         ]],
         M::Down | M::InFlight => &[REDUNDANCY, &[Apply(SurgeRollout), Apply(Drain), Raise("shutdown")], AVOIDANCE, &[Cut("startup"), Lower("reschedule_after")], WAITING_OUT, DOING_WITHOUT],
         M::StaleEndpoints => &[&[Apply(Drain), Set("balancer"), Lower("balancer")], AVOIDANCE],
-        M::NoEndpoints => &[&[Apply(ShallowProbe), Apply(SurgeRollout)], REDUNDANCY, &[Cut("startup")], DOING_WITHOUT],
-        M::Restarts => &[&[Apply(ShallowProbe), Apply(ConcurrencyLimit)], HARDWARE],
+        M::NoEndpoints => &[&[Mend("liveness"), Mend("discovery"), Apply(SurgeRollout)], REDUNDANCY, &[Cut("startup")], DOING_WITHOUT],
+        M::Restarts => &[&[Mend("liveness"), Mend("discovery"), Apply(ConcurrencyLimit)], HARDWARE],
         M::Exits => &[&[Mend("crash"), Mend("poison_crashes"), Apply(DeadLetter)], REDUNDANCY, AVOIDANCE],
         M::CannotStart => &[&[Cut("startup"), Apply(SurgeRollout), Apply(Backoff)]],
         M::ColdStart => &[&[Apply(MinInstances), Cut("startup"), Cut("autoscale.node_startup")]],

@@ -398,6 +398,19 @@ impl<'a> Search<'a> {
             levers, relevance, ..
         }: &Candidate,
     ) -> Result<Option<Found>, StudyError> {
+        let is_valid = |lever: &Lever| {
+            let own = lever.rungs[lever.probe].sets.clone();
+            self.bench
+                .model(&[base.change.sets(), own].concat())
+                .is_some()
+        };
+        let levers = Vec::from_iter(levers.iter().map(|lever| {
+            lever
+                .in_step
+                .as_ref()
+                .filter(|_| !is_valid(lever))
+                .unwrap_or(lever)
+        }));
         let change = |rung: usize| {
             let steps = levers.iter().map(|lever| Step {
                 lever: Arc::clone(lever),
@@ -500,7 +513,7 @@ impl<'a> Search<'a> {
             Ok(measured.map_or(f64::INFINITY, |measured| measured.harm))
         };
         let count = change.0.len();
-        // The last step was needed when it was added, and has its amount.
+        // The last step has its amount.
         for index in (0..count - 1).rev().filter(|_| count <= MAX_TRIMMED_STEPS) {
             let mut other = change.clone();
             let step = other.0.remove(index);
@@ -514,6 +527,11 @@ impl<'a> Search<'a> {
                 harm(&other)
             });
             change.0[index].rung = ladder.lowest(step.rung)?;
+        }
+        // The others may have grown since the last step was added.
+        let others = Change(change.0[..change.0.len() - 1].to_vec());
+        if !others.0.is_empty() && harm(&others)? == 0.0 {
+            change = others;
         }
         Ok(self.priced(change, outcome, irrelevance))
     }

@@ -159,8 +159,16 @@ impl<'a> Shortlist<'a> {
 
     /// The rows of the table.
     pub(super) fn rows(&self) -> Vec<&Fix> {
+        self.entries()
+            .into_iter()
+            .map(|entry| &entry.change)
+            .collect()
+    }
+
+    /// The same with their runs.
+    pub(super) fn entries(&self) -> Vec<&Entry<'a>> {
         let all = self.shown().into_iter().chain(self.partial());
-        all.map(|at| &self.finalists[at].change).collect()
+        all.map(|at| &self.finalists[at]).collect()
     }
 
     /// Lets the fixes that meet the SLOs without a price under other faults go before those that have one.
@@ -266,7 +274,8 @@ fn repeats(change: &Change, better: &Change) -> bool {
                 || own.places.iter().any(|place| other.places.contains(place)))
             && (!own.is_stated || other.paths().any(|path| own.paths().contains(&path)))
     };
-    better
-        .levers()
-        .all(|other| change.levers().any(|own| is_same(own, other)))
+    better.caveats().count() <= change.caveats().count()
+        && better
+            .levers()
+            .all(|other| change.levers().any(|own| is_same(own, other)))
 }

@@ -1,14 +1,16 @@
-//! Completes the table of the fixes: today's row, what the fault alone costs, and the file that repeats it.
+//! Completes the table of the fixes: their consequences, what the fault alone costs, and the file that repeats it.
 //!
 //! `compare` takes a fix that changes a workload or an SLO for a scenario, so `today.yaml` does not repeat its row.
 
-use super::trial::{Fix, Trial};
+use super::trial::{Entry, Fix, Trial};
 use crate::StudyError;
 use crate::diagnosis::content::fix_table::FixTable;
 use crate::record::advice::Unsaved;
+use crate::record::consequences::{Consequences, TableColumn};
 use crate::search::advice::latest;
+use crate::trials::consequences::Column;
 use itertools::Itertools;
-use model::{Document, Set};
+use model::{Document, NO_CHANGE, Set};
 use serde_json::Value;
 
 const HEADER: &str = "\
@@ -21,13 +23,15 @@ const HEADER: &str = "\
 pub(super) fn fill(
     table: &mut FixTable,
     trial: &Trial<'_>,
-    rows: &[&Fix],
+    entries: &[&Entry<'_>],
     has_border: bool,
 ) -> Result<(), StudyError> {
+    let rows = &Vec::from_iter(entries.iter().map(|entry| &entry.change));
     let Some(first) = rows.first() else {
         return Ok(());
     };
     let sets = first.change.sets_without_luck();
+    table.consequences = Some(consequences(trial, entries));
     table.experiment = Unsaved(experiment(trial, rows));
     table.fault_alone = trial.stress.fault_alone(&sets, &first.cure.row.results)?;
     if has_border {
@@ -36,6 +40,36 @@ pub(super) fn fill(
             .border(&sets, !first.cure.holds && first.cure.recovery_s.is_some())?;
     }
     Ok(())
+}
+
+/// The fixes in their order, and then the unchanged model.
+fn consequences(trial: &Trial<'_>, entries: &[&Entry<'_>]) -> Consequences {
+    let today = &trial.stress.today;
+    let fixes = entries
+        .iter()
+        .zip(1..)
+        .map(|(entry, number)| (format!("fix {number}"), &entry.row));
+    let columns =
+        fixes
+            .chain([(NO_CHANGE.to_owned(), today)])
+            .zip(1..)
+            .map(|((name, row), rank)| {
+                let cells = row.outcomes().enumerate();
+                let readings = cells.flat_map(|(at, it)| {
+                    it.variant
+                        .readings(at, it.variant.compliance().as_ref(), &[])
+                });
+                Column {
+                    is_baseline: name == NO_CHANGE,
+                    heading: TableColumn { name, rank },
+                    readings: readings.collect(),
+                }
+            });
+    let conditions = today
+        .cells
+        .iter()
+        .map(|(stress, _)| stress.scenario().to_owned());
+    Consequences::of(&Vec::from_iter(columns), conditions.collect(), None, true)
 }
 
 fn experiment(Trial { stress, file, .. }: &Trial<'_>, rows: &[&Fix]) -> Option<String> {

@@ -296,7 +296,11 @@ fn add_plan<'a>(
 ) -> Result<Planner<'a>, StudyError> {
     let planner = Planner::new(setup, (usage, demand), plan, record)?;
     let (last, horizon) = (planner.demand.len() - 1, planner.horizon());
-    let gauge = record.headroom.iter().any(|today| !today.is_open()).then_some(gauge);
+    let gauge = record
+        .headroom
+        .iter()
+        .any(|today| !today.is_open())
+        .then_some(gauge);
     let mut summary = planner.summary(gauge)?;
     if let Some(row) = record
         .loads

@@ -50,8 +50,7 @@ impl Kind {
         match &lever.id {
             _ if lever.is_resource => Self::Capacity,
             Id::Apply(
-                Retry | RetryWithTimeout | RetryWithBackoff | RetryAnyFailure | RetryBudget
-                | Backoff | Hedge,
+                Retry | RetryWithTimeout | RetryWithBackoff | RetryBudget | Backoff | Hedge,
             ) => Self::Retries,
             Id::Apply(MinInstances | ScaleOnBacklog | ReadReplicas) => Self::Capacity,
             Id::Apply(HealthCheck | SecondInstance | SpreadZones | ThirdZone) => Self::Redundancy,

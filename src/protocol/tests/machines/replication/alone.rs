@@ -42,7 +42,13 @@ impl Replica for Alone {
     fn on_timer(&mut self, _: Instant, _: Timer, _: &mut dyn Chance, _: &mut Vec<Action>) {}
 
     fn on_forced(&mut self, _: Instant, token: Token, _: &mut dyn Chance, out: &mut Vec<Action>) {
-        for (at, entry) in self.log.iter().enumerate().take(token.0 as usize).skip(self.stable) {
+        for (at, entry) in self
+            .log
+            .iter()
+            .enumerate()
+            .take(token.0 as usize)
+            .skip(self.stable)
+        {
             let (index, entry) = (at as u64 + 1, Some(*entry));
             out.push(Action::Committed { index, entry });
         }

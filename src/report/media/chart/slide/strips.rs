@@ -9,7 +9,7 @@ use super::sheet::{Sheet, faint, fill, regular, stroke};
 use super::theme::{GRID, HEIGHT, LABEL, MARGIN, SOFT, TEXT, WIDTH, darkened};
 use super::titles::{FOOT, HEAD, heading, name_below};
 use crate::media::chart::picture::{Group, Strips};
-use crate::media::chart::plot::{Plot, Shade};
+use crate::media::chart::plot::Plot;
 use paint::font::width;
 use plotters::style::text_anchor::HPos;
 
@@ -40,13 +40,11 @@ pub(super) fn draw(sheet: &Sheet<'_>, strips: &Strips) -> String {
     let named = all.iter().any(|strip| strip.title != first.title);
     if named {
         left += widest(all.iter().map(|strip| &strip.title), SMALL) + 12.0;
+    } else {
+        left += width(&top_of(first), SMALL) + 8.0;
     }
     let right = WIDTH - MARGIN - widest(all.iter().map(|strip| &strip.about), SMALL) - 12.0;
-    let shaded = first
-        .bands
-        .iter()
-        .filter(|band| band.what != Shade::Failing);
-    let bands = Bands::of(sheet, shaded, &first.x, (left, right));
+    let bands = Bands::of(sheet, first.bands.iter(), &first.x, (left, right));
     let top = top + bands.height();
     let room = HEIGHT - FOOT - top;
     let gap = if strips.arrows.is_empty() {
@@ -114,6 +112,11 @@ fn used(groups: &[&Group], tall: f64, gap: f64) -> f64 {
     groups.iter().map(of).sum::<f64>() - gap
 }
 
+/// The label of the upper end of its scale.
+fn top_of(strip: &Plot) -> String {
+    strip.y.format.text(strip.y.high)
+}
+
 fn draw_strip(sheet: &Sheet<'_>, strip: &Plot, place: Area, named: bool) {
     let mut frame = Frame::new(sheet, &strip.x, &strip.y, place);
     let (_, middle) = place.middle();
@@ -122,19 +125,17 @@ fn draw_strip(sheet: &Sheet<'_>, strip: &Plot, place: Area, named: bool) {
         let at = (place.left - 12.0, middle);
         sheet.text(at, &strip.title, &regular(color, SMALL, HPos::Right));
     }
-    let failing = strip.bands.iter().filter(|b| b.what == Shade::Failing);
-    for band in failing {
-        let (color, strength) = band.what.look();
-        let from = frame.x(band.from);
-        let to = frame.x(band.to).max(from + 3.0);
-        sheet.band(
-            (from, place.top),
-            (to, place.bottom),
-            fill(color.rgb(), strength),
-        );
-    }
     for curve in &strip.curves {
         curves::area(&mut frame, curve, strip.window, 0.85);
+    }
+    if !named && place.bottom - place.top >= FULL {
+        let scale = &regular(SOFT, SMALL, HPos::Right);
+        sheet.line(
+            [(place.left, place.top), (place.right, place.top)],
+            stroke(GRID, 1.0),
+        );
+        sheet.text((place.left - 8.0, place.top), &top_of(strip), scale);
+        sheet.text((place.left - 8.0, place.bottom), "0", scale);
     }
     let floor = [(place.left, place.bottom), (place.right, place.bottom)];
     sheet.line(floor, stroke(GRID, 1.5));

@@ -1,6 +1,5 @@
 //! Recipes for how callers choose among the instances of a service.
 
-use super::calls::{IGNORED_ERRORS, IGNORING_ERRORS, NO_RESPONSE};
 use super::site::{Site, edit};
 use crate::search::catalogue::yaml;
 use crate::search::cure::amount::Amount;
@@ -73,17 +72,6 @@ pub(super) fn ejection(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
         Amount::Share(today.max_ejection)
     );
     never_ejects.then(|| site.switch("raise `outlier_ejection.max_ejection` of", amounts, [set]))
-}
-
-/// An error that an instance only passes on is no reason to eject it.
-pub(super) fn ejection_ignores_errors(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
-    site.model.services[id]
-        .balancing
-        .outlier_ejection
-        .as_ref()?;
-    let set = site.set(&format!("{}.failure_on", ejection_key(site)), NO_RESPONSE);
-    let lever = site.switch("let the outlier ejection of", IGNORING_ERRORS, [set]);
-    Some(lever.but(Caveat::Assumes(IGNORED_ERRORS)))
 }
 
 fn ejection_key(site: &Site<'_>) -> &'static str {

@@ -197,15 +197,6 @@ pub(super) fn retry_with_backoff(site: &Site<'_>, calls: &Calls) -> Option<Lever
     Some(site.repeating(&calls.targets, adding(site, calls, "retry", &rungs)?))
 }
 
-pub(super) fn retry_any_failure(site: &Site<'_>, calls: &Calls) -> Option<Lever> {
-    let lever = site.switch(
-        "let",
-        "retry every kind of failure",
-        [site.set("retry.retry_on", site.software().failures)],
-    );
-    layer(site, "retry").map(|_| site.repeating(&calls.targets, lever))
-}
-
 pub(super) fn retry_budget(site: &Site<'_>) -> Option<Lever> {
     let (words, budget) = site.software().budget;
     let lever = site.switch(
@@ -261,18 +252,6 @@ pub(super) fn breaker(site: &Site<'_>, calls: &Calls) -> Option<Lever> {
         [what, breaker]
     });
     adding(site, calls, "circuit_breaker", &rungs)
-}
-
-/// The failures that show that an instance itself is in trouble, and what it takes to count only these.
-pub(super) const NO_RESPONSE: &str = "[timeout, unavailable]";
-pub(super) const IGNORING_ERRORS: &str = "ignore errors and rejections (`failure_on`)";
-pub(super) const IGNORED_ERRORS: &str = "an instance that only returns errors need not be cut off";
-
-pub(super) fn breaker_ignores_errors(site: &Site<'_>) -> Option<Lever> {
-    layer(site, "circuit_breaker")?;
-    let set = site.set("circuit_breaker.failure_on", NO_RESPONSE);
-    let lever = site.switch("let the circuit breaker of", IGNORING_ERRORS, [set]);
-    Some(lever.but(Caveat::Assumes(IGNORED_ERRORS)))
 }
 
 pub(super) fn bulkhead(site: &Site<'_>, calls: &Calls) -> Option<Lever> {

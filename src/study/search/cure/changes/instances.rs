@@ -7,8 +7,7 @@ use crate::search::cure::amount::Amount;
 use crate::search::cure::change::{Caveat, Edit, Fact, Lever};
 use model::{
     Dimension, Discovery, Disruption, EndpointKind, Fault, Place, Placement, ScaleMetric,
-    Scheduling, ServiceId, Set, Step, Threading, disruptions_of, endpoint_kind, is_stateful,
-    written_calls,
+    Scheduling, ServiceId, Set, Step, disruptions_of, endpoint_kind, is_stateful, written_calls,
 };
 use serde_json::{Value, json};
 
@@ -53,17 +52,6 @@ pub(super) fn scale(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
         lever = lever.but(Caveat::Unknown(Fact::Threaded, vec![service.name.clone()]));
     }
     (computes && service.cores().is_finite()).then_some(lever)
-}
-
-/// Frees the workers of a service while its requests wait for others.
-pub(super) fn asynchronous(site: &Site<'_>, id: ServiceId) -> Option<Lever> {
-    let is_blocking = site.model.services[id].threading == Threading::Blocking;
-    let calls = site
-        .model
-        .has_step(id, |step| matches!(step, Step::Call { .. }));
-    let set = site.set("threading", "async");
-    let lever = site.switch("let", "wait for its calls without holding a worker", [set]);
-    (is_blocking && calls).then(|| lever.but(Caveat::Guesses("it can be rewritten for that")))
 }
 
 /// Instances that run before the autoscaler asks for them.
@@ -280,19 +268,6 @@ pub(super) fn disruption_budget(site: &Site<'_>, id: ServiceId) -> Option<Lever>
 
 fn probe<'v>(site: &'v Site<'_>, key: &str) -> &'v Value {
     key.split('.').fold(&site.value, |value, key| &value[key])
-}
-
-pub(super) fn shallow_probes(site: &Site<'_>) -> Vec<Lever> {
-    let shallow = ["liveness"].into_iter().chain(READINESS).filter_map(|key| {
-        let endpoint = probe(site, key)["endpoint"].as_str()?;
-        let words = format!("check only the process, and not `{endpoint}`");
-        Some(site.switch(
-            format!("let `{key}` of"),
-            words,
-            [site.set(&format!("{key}.endpoint"), "null")],
-        ))
-    });
-    shallow.collect()
 }
 
 pub(super) fn deep_probes(site: &Site<'_>, id: ServiceId) -> Vec<Lever> {

@@ -6,15 +6,13 @@ use super::site::{Site, edit};
 use crate::diagnosis::Effort;
 use crate::search::catalogue::yaml;
 use crate::search::cure::amount::{Amount, with_times};
-use crate::search::cure::change::{Caveat, Edit, Id, Lever};
+use crate::search::cure::change::{Caveat, Edit, Id, Lever, listed};
 use crate::search::is_within;
 use crate::trials::quantity::significant;
 use itertools::Itertools;
-use model::{
-    Dimension, EventId, Role, Scheduling, Set, Threading, forms_in_schema, parse_quantity,
-    timeline, word,
-};
-use serde_json::{Value, json};
+use model::{Dimension, EventId, Role, Scheduling, Set, Step, Threading, parse_quantity, timeline};
+use serde_json::Value;
+use std::sync::Arc;
 
 /// The multiples of today's amount that are tried. Hardware has small steps, as each costs money, and ends early.
 pub(super) const MORE_HARDWARE: &[f64] = &[1.1, 1.25, 1.5, 1.75, 2.0, 2.5, 3.0, 4.0, 6.0, 8.0];
@@ -52,11 +50,59 @@ pub(super) fn levers(site: &Site<'_>) -> Vec<Lever> {
     let movable = settings
         .iter()
         .filter(|setting| setting.role != Role::Defect);
-    let moves = movable.flat_map(|setting| moves(site, setting));
-    moves
-        .filter_map(|lever| allowed(site, lever))
-        .chain(code)
-        .collect()
+    let moves = movable.flat_map(|setting| {
+        let own = moves(site, setting)
+            .into_iter()
+            .filter_map(|lever| allowed(site, lever));
+        own.map(|lever| Lever {
+            in_step: in_step(&lever, setting, &settings).map(Arc::new),
+            ..lever
+        })
+    });
+    moves.chain(code).collect()
+}
+
+/// A lever for a time that moves the other times of its block by the same factor, so that the rules between them still hold.
+fn in_step(lever: &Lever, own: &Setting, all: &[Setting]) -> Option<Lever> {
+    let time = |setting: &Setting| {
+        let amount = Amount::read(setting.value.as_ref()?)?;
+        (amount.is_time() && matches!(setting.role, Role::Tuning | Role::Threshold))
+            .then(|| amount.value())
+    };
+    let (today, (block, _)) = (
+        time(own).filter(|ms| *ms > 0.0)?,
+        own.path.rsplit_once('.')?,
+    );
+    let others = all
+        .iter()
+        .filter(|other| other.path != own.path)
+        .filter_map(|other| {
+            let (_, name) = other
+                .path
+                .rsplit_once('.')
+                .filter(|(above, _)| *above == block)?;
+            Some((
+                other,
+                format!("`{name}`"),
+                time(other).filter(|ms| *ms > 0.0)?,
+            ))
+        });
+    let others = Some(others.collect_vec()).filter(|others| !others.is_empty())?;
+    let names = listed(others.iter().map(|(_, name, _)| name.clone()).collect());
+    let mut lever = Lever {
+        today: None,
+        ..lever.clone()
+    };
+    for edit in &mut lever.rungs {
+        let factor = parse_quantity(&edit.sets[0].value)?.1 / today;
+        edit.words[1] += &format!(", with {names} in step");
+        edit.sets.extend(
+            others
+                .iter()
+                .map(|(other, _, ms)| other.with(Amount::time(factor * ms))),
+        );
+    }
+    Some(lever)
 }
 
 /// Edits that multiply an amount. `edit` gets each new amount.
@@ -121,24 +167,13 @@ fn moves(site: &Site<'_>, setting: &Setting) -> Vec<Lever> {
             [setting.set(new.into())],
         )
     };
-    let words = forms_in_schema(setting.schema)
-        .into_iter()
-        .filter_map(|(_, form)| form.get("const").cloned())
-        .filter(|word| word != "none");
-    let flags = [json!(true), json!(false)]
-        .into_iter()
-        .filter(|_| setting.has_type("boolean"));
-    let now = value
-        .as_ref()
-        .map(|now| word(now).map_or(now.clone(), Value::from));
-    let choices = words
-        .chain(flags)
-        .filter(|other| Some(other) != now.as_ref());
-    let mut levers = Vec::from_iter(choices.map(|other| Lever {
-        id: Id::Set(key.clone()),
-        is_stated: has_fired,
-        ..site.lever([set_to(yaml(&other))])
-    }));
+    let mut levers = super::choices::levers(site, setting, name);
+    for lever in &mut levers {
+        lever.is_stated = has_fired;
+        if *role == Role::Design {
+            lever.effort = Effort::Code;
+        }
+    }
     let today = match (setting.amount(), &site.owner.part, &**key) {
         // Unlike threads and connections, messages come in many thousands.
         (Some(count), Part::Queue(_), "capacity") => {
@@ -224,8 +259,7 @@ fn moves(site: &Site<'_>, setting: &Setting) -> Vec<Lever> {
         levers.push(lever);
     }
     for lever in &mut levers {
-        let today = value.as_ref().or(setting.schema.get("default"));
-        lever.today = Some(today.map_or("not set".to_owned(), yaml));
+        lever.today = Some(value.as_ref().map_or("not set".to_owned(), yaml));
     }
     levers
 }
@@ -314,9 +348,14 @@ fn rework(site: &Site<'_>, alike: &[&Setting]) -> Lever {
         ),
         _ => (Effort::Code, None),
     };
+    let today = match (&id, &values[..]) {
+        (Id::Mend(_), [(_, value)]) => Some(yaml(value)),
+        _ => None,
+    };
     Lever {
         id,
         effort,
+        today,
         caveats: caveat.into_iter().collect(),
         ..lever
     }
@@ -325,7 +364,7 @@ fn rework(site: &Site<'_>, alike: &[&Setting]) -> Lever {
 /// A lever as it respects what the system is; `None` if it cannot.
 fn allowed(site: &Site<'_>, mut lever: Lever) -> Option<Lever> {
     let (Id::Raise(key) | Id::Lower(key) | Id::Set(key)) = lever.id.clone() else {
-        return Some(lever);
+        return (!matches!(site.owner.part, Part::ThirdParty(_))).then_some(lever);
     };
     let (is_raise, model) = (matches!(lever.id, Id::Raise(_)), site.model);
     let amount = |edit: &Edit| parse_quantity(&edit.sets[0].value).map_or(0.0, |(_, value)| value);
@@ -335,6 +374,11 @@ fn allowed(site: &Site<'_>, mut lever: Lever) -> Option<Lever> {
     let word = lever.rungs.first()?.sets[0].value.clone();
     if UNPROTECTED.contains(&(&key, &word)) {
         return None;
+    }
+    if key.ends_with(".failure_on") && !is_raise {
+        lever = lever.but(Caveat::Assumes(
+            "an instance that only fails in that way need not be cut off",
+        ));
     }
     match (&site.owner.part, &*key) {
         (Part::ThirdParty(_), _) if key.starts_with("outlier_ejection.") => {}
@@ -356,6 +400,13 @@ fn allowed(site: &Site<'_>, mut lever: Lever) -> Option<Lever> {
         }
         (Part::Service(_), "replication.reads") if word == "any" => {
             lever = lever.but(Caveat::Assumes("a read may return older data"));
+        }
+        (Part::Service(id), "threading") => {
+            let calls = model.has_step(*id, |step| matches!(step, Step::Call { .. }));
+            if !calls || model.services[*id].threading == Threading::Async {
+                return None;
+            }
+            lever = lever.but(Caveat::Guesses("it can be rewritten for that"));
         }
         // These belong to recipes.
         (Part::Service(_), "cores") => return None,
@@ -472,6 +523,20 @@ fn allowed(site: &Site<'_>, mut lever: Lever) -> Option<Lever> {
                     [sets?],
                 )];
             }
+        }
+        (Part::Calls(calls), "retry.retry_on") if is_raise => {
+            let kinds = |list: &str| {
+                list.split(['[', ']', ',', ' '])
+                    .map(str::to_owned)
+                    .collect_vec()
+            };
+            let possible = kinds(site.software().failures);
+            if site.software().is_known()
+                && !kinds(&word).iter().all(|kind| possible.contains(kind))
+            {
+                return None;
+            }
+            lever = site.repeating(&calls.targets, lever);
         }
         (Part::Calls(calls), "retry.attempts") => {
             lever

@@ -337,7 +337,8 @@ pub(super) fn deployable(site: &Site<'_>, mut lever: Lever) -> Option<Lever> {
             !software.has(key),
             KEYS_OF_APPLICATIONS.contains(&key.as_str()),
         ),
-        Id::Cut(_) | Id::Mend(_) | Id::Given => (false, true),
+        Id::Mend(_) => (false, false),
+        Id::Cut(_) | Id::Given => (false, true),
     };
     if !matches!(site.owner.part, Part::Calls(_)) {
         let needs_code = is_of_applications || lever.effort == Effort::Code;

@@ -35,13 +35,6 @@ impl Call<'_> {
             .map(|(path, step)| Set::new(path, yaml(&new(step))))
             .collect()
     }
-
-    fn with(&self, key: &str, value: &str) -> Vec<Set> {
-        self.steps
-            .iter()
-            .map(|(path, _)| Set::new(format!("{path}.{key}"), value))
-            .collect()
-    }
 }
 
 /// A lever for each endpoint that is called, which acts at that callee.
@@ -66,15 +59,6 @@ fn for_calls(site: &Site<'_>, lever: impl Fn(&Call<'_>) -> Option<Lever>) -> Vec
         )
     });
     levers.collect()
-}
-
-/// Whether the endpoint has something to respond with besides the result of this call.
-fn does_more(site: &Site<'_>, call: &Call<'_>) -> bool {
-    ["call", "compute", "wait"]
-        .into_iter()
-        .flat_map(|key| steps(site, key))
-        .count()
-        > call.steps.len()
 }
 
 pub(super) fn caches(site: &Site<'_>) -> Vec<Lever> {
@@ -102,18 +86,6 @@ pub(super) fn caches(site: &Site<'_>) -> Vec<Lever> {
                 .but(Caveat::Guesses("so many lookups hit")),
         )
         .filter(|_| !is_cached)
-    })
-}
-
-pub(super) fn optional_calls(site: &Site<'_>) -> Vec<Lever> {
-    for_calls(site, |call| {
-        let lever = site.switch(
-            "let",
-            format!("go on if `{}` fails", call.name),
-            call.with("optional", "true"),
-        );
-        site.reading(&[call.target], lever.but(Caveat::Hides))
-            .filter(|_| does_more(site, call))
     })
 }
 
@@ -164,35 +136,6 @@ pub(super) fn jitter_waits(site: &Site<'_>) -> Option<Lever> {
     let sets = steps(site, "wait")
         .filter_map(|(path, step)| Some(Set::new(path + ".wait", jittered(&step["wait"], 0.2)?)));
     Some(site.switch("add 20 % of jitter to the waits of", "", sets))
-}
-
-pub(super) fn warm_cache(site: &Site<'_>) -> Option<Lever> {
-    let is_cold = |cache: &Value| {
-        cache["keys"].is_object() && (cache["starts"].is_null() || cache["starts"] == "empty")
-    };
-    let cold = steps(site, "cache").filter(|(_, step)| is_cold(&step["cache"]));
-    Some(site.switch(
-        "warm the cache of",
-        "before it gets requests",
-        cold.map(|(path, _)| Set::new(path + ".cache.starts", "aged")),
-    ))
-}
-
-pub(super) fn invalidate_key(site: &Site<'_>) -> Option<Lever> {
-    let flushes = steps(site, "invalidate").filter(|(_, step)| step["invalidate"] != "key");
-    Some(site.switch(
-        "let",
-        "invalidate one key instead of all",
-        flushes.map(|(path, _)| Set::new(path + ".invalidate", "key")),
-    ))
-}
-
-pub(super) fn constant_work(site: &Site<'_>) -> Vec<Lever> {
-    let constant = steps(site, "per").map(|(path, step)| {
-        let words = format!("independent of `{}`", yaml(&step["per"]));
-        site.switch("make the work of", words, [Set::new(path + ".per", "null")])
-    });
-    constant.collect()
 }
 
 /// Stops an endpoint that runs or waits for too long, so that it cannot hold up the others. A consumer also drops the message,

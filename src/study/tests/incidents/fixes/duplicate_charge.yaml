@@ -10,7 +10,7 @@ workloads: {users: {target: shop.buy, arrivals: {poisson: {rate: 10/s}}}}
 orders: {workload: users, effects: [ledger.rows]}
 
 #> advice
-#= fixes[0].ids == ['set:once'] && fixes[0].holds && !contains(fixes[].ids[], 'optional_call')
+#= fixes[0].ids == ['set:once'] && fixes[0].holds && !contains(fixes[].ids[], 'fallback')
 
 #> fixes set:once
 #+ services.billing.external=true

@@ -5,6 +5,6 @@ variables: {rows: {}}
 services: {db: {endpoints: {add: [increase: rows, {compute: 1ms, per: rows}]}}}
 workloads: {u: {target: db.add, arrivals: {poisson: {rate: 5/s}}}}
 
-#> fixes constant_work
+#> fixes mend:per
 #= contains(search.reworks[?holds].keys(settings)[], 'services.db.endpoints.add.1.per')
-#~ independent of `rows`
+#~ remove `per: rows`

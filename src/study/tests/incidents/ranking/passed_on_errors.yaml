@@ -15,5 +15,5 @@ workloads:
 faults: [{at: 20s, for: 60s, crash: {service: vendor}}]
 
 #> advice
-#= fixes[0].ids == ['ejection_ignores_errors'] && fixes[0].results[].holds == [`true`, `true`, `true`]
+#= fixes[0].ids == ['lower:outlier_ejection.failure_on'] && fixes[0].results[].holds == [`true`, `true`, `true`]
 #= fixes[1].is_tied

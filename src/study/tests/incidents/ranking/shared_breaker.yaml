@@ -15,7 +15,7 @@ faults: [{at: 60s, for: 3m, errors: {instance: vendor-1, ratio: 100%}}]
 
 #> advice
 #= fixes[0].ids == ['set:circuit_breaker.scope'] && fixes[0].results[].verdict == ['met', 'met', 'met']
-#= length(fixes[?ids == ['breaker_ignores_errors'] && drawbacks == `[]`]) == `0`
+#= length(fixes[?ids == ['lower:circuit_breaker.failure_on'] && drawbacks == `[]`]) == `0`
 # Requests that wait a minute for their retry meet the SLO, but come last.
 #> fixes set:circuit_breaker.scope raise:retry.backoff
 #+ policies.out.timeout=null

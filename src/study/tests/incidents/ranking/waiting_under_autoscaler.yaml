@@ -18,5 +18,5 @@ faults: [{at: 60s, for: 2m, surge: {workload: users, factor: 3}}]
 #> advice
 #= fixes[0].price.instances == `0` && fixes[0].price.cores == `0`
 #= fixes[0].ids == ['raise:workers'] && !contains(fixes[].ids[], 'lower:autoscale.cpu')
-#> fixes async
+#> fixes set:threading
 #= fixes[0].holds && fixes[0].effort == 'code'
