@@ -18,6 +18,7 @@ _TEXTS = {
     "baseline_objectives",
     "full_answers",
     "condition",
+    "scenario",
 }
 _FLOATS = {
     "mean",
@@ -31,6 +32,9 @@ _FLOATS = {
     "share",
     "allowed",
     "loss",
+    "advantage",
+    "half_width",
+    "tolerance",
 }
 _FLAGS = {"true": True, "false": False}
 

@@ -150,6 +150,8 @@ def test_settings_are_compared_in_scenarios(command: Command) -> None:
     model = Model.load("shop.yaml")
     words = ["compare", "shop.yaml", "--scenario", "all", "--replications", "2", "--format", "json"]
     table = json.loads(command(*words).stdout)["by_scenario"]
-    assert model.compare(scenario="all", replications=2).by_scenario == table
+    in_all = model.compare(scenario="all", replications=2)
+    assert (in_all.by_scenario, in_all.tables[0]) == (table, "scenarios")
     own = model.compare({"small": {"services.web.workers": 1}}, scenario="busy", replications=2)
     assert own.differences == table["scenarios"][1]["differences"]
+    assert own.tables[0] == "differences"

@@ -89,10 +89,11 @@ def test_a_cure_can_be_applied() -> None:
 
 
 def test_the_command_reads_a_saved_run(shop: Model, command: Command) -> None:
-    run = shop.run()
+    # Left to themselves, `run` and `explain` choose different numbers of runs.
+    run = shop.run(replications=20)
     assert run.save() == Path("output/shop")
     explained = command("explain", "output/shop", "--no-fixes", "--format", "json").stdout
-    assert json.loads(explained) == shop.explain(no_cures=True).data
+    assert json.loads(explained) == shop.explain(replications=20, no_cures=True).data
 
     def unconfirmed(part: dict[str, object]) -> dict[str, object]:
         return part | {"confirmed": None, "rerun": None} if "rerun" in part else part

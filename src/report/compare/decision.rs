@@ -343,11 +343,10 @@ pub fn decision_files(stored: &Answered, shown: &Answered) -> Result<Vec<File>, 
         rows.iter()
             .filter_map(|(name, _)| Some((*name)?.to_owned())),
     );
-    let mut files = vec![
-        consequences::data(&stored.consequences).csv("consequences")?,
-        metrics(stored)?,
-    ];
-    files.extend(super::tables(&rows)?);
+    // The first one is the main table of a result.
+    let mut files = super::tables(&rows)?;
+    files.insert(if is_single { files.len() } else { 0 }, metrics(stored)?);
+    files.push(consequences::data(&stored.consequences).csv("consequences")?);
     files.extend(criteria::file(&table.decision.standings, &names)?);
 
     let first = &shown.table.scenarios[0].comparison;
