@@ -32,7 +32,7 @@ walk("`checkout` says why it fails, and the second click fixes it", async page =
   await press(page, /^checkout/);
   await sees(page, "#cause", /payment is 8× slower.*payment .*no free workers/);
   await sees(page, "#diagram .blamed", "payment");
-  await sees(page, "#cures", /Scale payment from 8 to 12 cores.*meets all SLOs/);
+  await sees(page, "#cures", /Scale payment from 8 to 12 workers.*meets all SLOs/);
   await press(page, "Apply");
   await sees(page, "#judgement strong", /^Better: /);
   await sees(page, "#verdict", "meets all 3 SLOs");
