@@ -4,9 +4,9 @@
 
 use crate::support::{folder, stormglass};
 use serde_json::Value;
-use std::fs;
 use std::iter::Sum;
 use std::ops::RangeInclusive;
+use std::{env, fs};
 
 const MODELS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/long/calibration");
 
@@ -80,18 +80,18 @@ fn scores(seeds: RangeInclusive<u32>) -> Vec<Score> {
     }))
 }
 
+/// `CALIBRATION_SEEDS=40` gives the figures of docs/statistics.md.
 #[test]
-fn verdicts_and_intervals_are_true_over_all_models() {
-    let all: Score = scores(1..=2).into_iter().sum();
+fn verdicts_and_intervals_are_true() {
+    let seeds = env::var("CALIBRATION_SEEDS").map_or(2, |count| count.parse().unwrap());
+    let scores = scores(1..=seeds);
+    // With fewer seeds, the 5 % of a single model are no whole number of verdicts.
+    assert!(
+        seeds < 20 || scores.iter().all(Score::is_good),
+        "{scores:?}"
+    );
+    let all: Score = scores.into_iter().sum();
     assert!(all.is_good(), "{all:?}");
     // Saying nothing would be true, too.
     assert!(2 * all.intervals > all.seeds, "{all:?}");
-}
-
-#[test]
-#[ignore = "it takes minutes, and gives the figures of docs/statistics.md"]
-fn verdicts_and_intervals_are_true_in_each_model() {
-    let mut scores = scores(1..=40);
-    scores.retain(|score| !score.is_good());
-    assert!(scores.is_empty(), "{scores:?}");
 }
