@@ -319,6 +319,7 @@ pub(crate) fn outcome(cures: &[Cure], search: &CureSearch) -> (Tone, String) {
             "No fix was sought, as the availability is at least 99.9 %, which is our aim without an SLO.",
         ),
         CureOutcome::Unfinished => (Tone::Warning, "The search was stopped"),
+        _ if fixes.is_empty() && search.tried == 0 => (Tone::Bad, "No change was tried."),
         _ if fixes.is_empty() => {
             let tried = plural(search.tried.into(), "change");
             return (

@@ -1,9 +1,9 @@
 //! Names the settings that decide an incident: those with whose other value its reruns end it.
 
-use super::change::{Change, Id, Lever, Standing};
+use super::change::{Change, Id, Lever, Prior, Standing};
 use super::leads::Leads;
 use super::screen::Screen;
-use super::search::{Budget, Search};
+use super::search::{Budget, Found, Search};
 use super::trade_offs::lost_or_degraded;
 use super::trial::Entry;
 use crate::StudyError;
@@ -20,19 +20,20 @@ use crate::trials::bench::Bench;
 use crate::trials::conditions::Conditions;
 use crate::trials::effort::Effort;
 use crate::trials::incident::RunCost;
+use crate::trials::outcome::Outcome;
 use crate::trials::stress::of_slos;
 use itertools::Itertools;
 use model::{Loaded, Set};
+use std::cmp::Ordering;
 
-/// If no fix meets the SLOs, a setting still decides if its other value leaves less than this share of the gap to the SLO.
+/// A setting that does not meet the SLOs still decides if its other value leaves less than this share of the gap to the SLO.
 const MAX_GAP_LEFT: f64 = 0.2;
-/// Without a search for fixes, a few short runs look for a setting: until one is found, and at most.
-const BUDGET: Budget = Budget {
-    usual: 0,
-    most: 3_000_000,
-};
+/// The most settings that are named.
+const MAX_NAMED: usize = 3;
+/// The events of the short runs that look for a setting, beyond those of a search for fixes.
+const EVENTS: u64 = 3_000_000;
 
-/// What the runs with a change have shown of the SLO at stake.
+/// What the whole runs with a change have shown of the SLO at stake.
 struct Rerun<'a> {
     change: &'a Change,
     slo: &'a Objective,
@@ -42,56 +43,107 @@ struct Rerun<'a> {
     /// Whether all SLOs are met on average.
     holds: bool,
     gives_up_work: bool,
+    /// Whether its test as a fix has shown harm in a standard fault, or more instances; `None` without that test.
+    has_price: Option<bool>,
 }
 
-/// How far a fix is from the mistake in the model: first those that move one setting and buy nothing.
-pub(super) fn distance(change: &Change, hardware: f64, irrelevance: f64) -> impl Ord + use<> {
-    let is_one_setting = change.setting().is_some() && hardware == 0.0;
-    (!is_one_setting, irrelevance.abs().to_bits())
-}
-
-/// Gives the incident of the SLO at stake the settings that these rows of the table move.
-pub(super) fn name_settings(
-    diagnosis: &mut Diagnosis,
-    (bench, loaded): (&Bench<'_>, &Loaded),
-    rows: &[&Entry<'_>],
-) {
-    let has_fix = rows.iter().any(|fix| fix.is_enough());
-    // More hardware helps against any overload, so it decides only where nothing else does.
-    let needs_hardware = !rows
-        .iter()
-        .any(|fix| fix.is_enough() && fix.hardware == 0.0);
-    let decides = |fix: &&&Entry<'_>| {
-        let left = fix.stake().and_then(|stake| stake.gap_left());
-        let ends_it = fix.is_enough() || !has_fix && left.is_some_and(|it| it < MAX_GAP_LEFT);
-        ends_it && (fix.hardware == 0.0 || needs_hardware)
-    };
-    // A setting that only trades the harm for another one is less likely to have caused it.
-    let by_blame = rows.iter().filter(decides).sorted_by_key(|fix| {
-        let has_price = fix.known.gives_up_work || fix.risk() > 0.0;
-        // Only an unusual value at the root cause is that near.
-        let is_nearest = fix.known.irrelevance == 0.0;
-        let is_doubtful = fix.hardware > 0.0 && fix.change.caveats().next().is_some();
-        (has_price, !is_nearest, is_doubtful)
-    });
-    for fix in by_blame {
-        if let Some(stake) = fix.stake()
-            && let Some((value, gap_left)) = stake.after.mean.zip(stake.gap_left())
-        {
-            let rerun = Rerun {
-                change: &fix.change,
-                slo: &stake.objective,
-                value,
-                gap_left,
-                holds: fix.cure().holds,
-                gives_up_work: fix.known.gives_up_work,
-            };
-            add(diagnosis, &rerun, (bench, loaded));
-        }
+impl Rerun<'_> {
+    fn ends_it(&self) -> bool {
+        self.gap_left < MAX_GAP_LEFT && (self.holds || !self.gives_up_work)
     }
 }
 
-/// The same without a table: tries the settings at the root cause, and repeats the whole run with the best one.
+/// The settings whose other value ends the incident in the short runs of a search, the likeliest mistake first. The search goes on
+/// with the settings that it has not tried, until one that the model states is enough.
+pub(super) fn suspects(search: &mut Search<'_>) -> Result<Vec<Found>, StudyError> {
+    let is_stated = |it: &Found| it.change.levers().all(|lever| lever.prior <= Prior::Stated);
+    // More hardware, or a faster platform, helps against any overload.
+    let is_bought = |it: &Found| it.hardware > 0.0 || it.change.is_cut();
+    let is_enough = |it: &Found| it.change.setting().is_some() && it.holds() && !is_bought(it);
+    search.try_settings(EVENTS, |it| is_enough(it) && is_stated(it))?;
+    let needs_hardware = !search.tried.iter().any(is_enough);
+    let mut all = search.tried.clone();
+    all.retain(|it| {
+        it.change.setting().is_some()
+            && it.change.standing() != Standing::Mitigation
+            && !it.is_warned_of
+            && it.outcome.harm < MAX_GAP_LEFT * search.baseline.harm
+            && (it.hardware == 0.0 || needs_hardware)
+    });
+    let class = |it: &Found| {
+        let still_loses_work = it.outcome.loss >= MAX_GAP_LEFT;
+        (!it.holds(), is_bought(it), still_loses_work, !is_stated(it))
+    };
+    // Within a class, the incident depends most on the value that has to change least.
+    let size = |it: &Found| (it.change.steps[0].edit().reach, it.outcome.loss);
+    all.sort_by(|a, b| {
+        let by_size = size(a).partial_cmp(&size(b)).unwrap_or(Ordering::Equal);
+        class(a).cmp(&class(b)).then(by_size)
+    });
+    let path = |found: &Found| found.change.setting().map(|moved| moved.path.clone());
+    Ok(all.into_iter().unique_by(path).collect())
+}
+
+/// Repeats the whole run with the first suspects, and gives the incident of the SLO at stake those that end it. One that is
+/// among the `fixes` keeps the amount and the runs that it has in their table.
+pub(super) fn name_settings(
+    diagnosis: &mut Diagnosis,
+    (bench, loaded): (&Bench<'_>, &Loaded),
+    (today, cost): (&Outcome<'_>, RunCost),
+    suspects: &[Found],
+    fixes: &[Entry<'_>],
+) -> Result<(), StudyError> {
+    let shown = today.judgement.shown();
+    let Some((slo, before)) = at_stake(&shown).and_then(|it| Some((&it.objective, it.value.mean?)))
+    else {
+        return Ok(());
+    };
+    let mut reruns = Vec::new();
+    for suspect in suspects.iter().take(MAX_NAMED) {
+        let own;
+        let fix = fixes.iter().find(|fix| suspect.moves_as(&fix.change));
+        let (change, outcome) = match fix {
+            Some(fix) => (&fix.change, fix.row.as_written()),
+            None if !reruns.is_empty() && !cost.is_cheap() => continue,
+            None => {
+                let effort = Effort::exactly(today.replications());
+                let sets = suspect.change.sets_without_luck();
+                own = bench.test(&sets, &Conditions::default(), effort)?;
+                let Some(own) = &own else { continue };
+                (&suspect.change, own)
+            }
+        };
+        let rerun = outcome.variant.mean(slo.key()).map(|value| Rerun {
+            change,
+            slo,
+            value,
+            gap_left: (value - slo.target) / (before - slo.target),
+            holds: of_slos(outcome).holds(),
+            gives_up_work: !lost_or_degraded(&today.variant, &outcome.variant).is_empty(),
+            has_price: fix.map(|fix| fix.does_harm() || fix.cure().price.instances > 0),
+        });
+        reruns.extend(rerun.filter(Rerun::ends_it));
+    }
+    // A setting that only trades the harm for another one is less likely to have caused it.
+    let has_free = reruns.iter().any(|it| it.has_price == Some(false));
+    reruns.sort_by_key(|it| {
+        let is_worse = has_free && it.has_price == Some(true);
+        (!it.holds, it.gives_up_work || is_worse)
+    });
+    let incident = diagnosis.incidents.iter_mut().min_by_key(|incident| {
+        let is_own = incident.workloads.contains(&slo.workload);
+        (!incident.misses_slo, !is_own)
+    });
+    if let Some(incident) = incident {
+        let limits = reruns
+            .iter()
+            .map(|it| setting(it, incident, (bench, loaded)));
+        incident.limits = limits.flatten().collect();
+    }
+    Ok(())
+}
+
+/// The same without a search for fixes.
 pub(super) fn find_setting(
     diagnosis: &mut Diagnosis,
     (bench, loaded): (&Bench<'_>, &Loaded),
@@ -101,57 +153,23 @@ pub(super) fn find_setting(
     if is_met || diagnosis.incidents.is_empty() {
         return Ok(());
     }
-    let (mut bench, effort) = (
-        bench.capped(RunCost::cap(run)),
-        Effort::exactly(run.replications),
-    );
+    let mut bench = bench.capped(RunCost::cap(run));
     bench.options.seed = Some(run.seed);
-    let today = bench.test_as_is(loaded.model.clone(), effort)?;
+    let mut today = bench.test_as_is(loaded.model.clone(), Effort::exactly(run.replications))?;
     bench.baseline = Baseline::for_fixes(&today.variant);
-    let judgement = bench.judge(&today.variant);
-    let shown = judgement.shown();
-    let Some((stake, before)) = at_stake(&shown)
-        .filter(|_| !judgement.holds())
-        .and_then(|it| Some((&it.objective, it.value.mean?)))
-    else {
+    today.judgement = bench.judge(&today.variant);
+    let shown = today.judgement.shown();
+    let Some(stake) = at_stake(&shown).filter(|_| !today.judgement.holds()) else {
         return Ok(());
     };
-    let aim = (stake.key(), judgement.harm());
+    let aim = (stake.objective.key(), today.judgement.harm());
     let screen = Screen::of(&bench, &loaded.model, (run, diagnosis), aim)?;
     let leads = Leads::of_diagnosis(diagnosis, run);
     let measure = |sets: &[Set]| screen.outcome(sets);
-    let allows = |lever: &Lever| lever.moves.is_some() && lever.standing() == Standing::Sound;
-    let mut search = Search::new((&bench, loaded), &leads, &measure, BUDGET);
-    (search.allows, search.combines) = (&allows, false);
-    let found = search.run()?;
-    if let Some(best) = found.iter().find(|it| it.change.setting().is_some())
-        && let Some(outcome) = bench.test(&best.change.sets(), &Conditions::default(), effort)?
-        && let Some(value) = outcome.variant.mean(stake.key())
-    {
-        let rerun = Rerun {
-            change: &best.change,
-            slo: stake,
-            value,
-            gap_left: (value - stake.target) / (before - stake.target),
-            holds: of_slos(&outcome).holds(),
-            gives_up_work: !lost_or_degraded(&today.variant, &outcome.variant).is_empty(),
-        };
-        if rerun.gap_left < MAX_GAP_LEFT {
-            add(diagnosis, &rerun, (&bench, loaded));
-        }
-    }
-    Ok(())
-}
-
-fn add(diagnosis: &mut Diagnosis, rerun: &Rerun<'_>, model: (&Bench<'_>, &Loaded)) {
-    let incident = diagnosis.incidents.iter_mut().min_by_key(|incident| {
-        let is_own = incident.workloads.contains(&rerun.slo.workload);
-        (!incident.misses_slo, !is_own)
-    });
-    if let Some(incident) = incident {
-        let limit = setting(rerun, incident, model);
-        incident.limits.extend(limit);
-    }
+    let budget = Budget { usual: 0, most: 0 };
+    let suspects = suspects(&mut Search::new((&bench, loaded), &leads, &measure, budget))?;
+    let today = (&today, RunCost::of(run));
+    name_settings(diagnosis, (&bench, loaded), today, &suspects, &[])
 }
 
 /// `None` unless the change gives one setting another value.

@@ -83,8 +83,6 @@ pub(crate) struct Lever {
     pub(super) caveats: Vec<Caveat>,
     /// Further sets with which it must also work, so that it does not rest on luck of the model.
     pub(super) proof: Vec<Set>,
-    /// The services whose added workers share today's cores in that proof.
-    pub(super) shares_cores: Vec<String>,
     /// Whether it gives more of a resource that the model limits.
     pub(crate) is_resource: bool,
     pub(super) prior: Prior,
@@ -314,14 +312,12 @@ impl Change {
     pub(crate) fn of_parts<'p>(
         words: String,
         sets: Vec<Set>,
-        parts: impl Iterator<Item = &'p Self> + Clone,
+        parts: impl Iterator<Item = &'p Self>,
         drawback: Option<String>,
     ) -> Self {
         let mut whole = Self::given(words, sets, None);
-        let drawbacks = parts.clone().flat_map(Self::drawbacks);
+        let drawbacks = parts.flat_map(Self::drawbacks);
         whole.price = drawbacks.chain(drawback).unique().collect();
-        Arc::make_mut(&mut whole.steps[0].lever).shares_cores =
-            parts.flat_map(Self::sharing_cores).collect();
         whole
     }
 
@@ -362,12 +358,6 @@ impl Change {
             .sorted()
             .dedup()
             .collect()
-    }
-
-    /// The services whose added workers need no further cores.
-    pub(crate) fn sharing_cores(&self) -> Vec<String> {
-        let services = self.levers().flat_map(|lever| lever.shares_cores.clone());
-        services.collect()
     }
 
     /// Each lever at its next amount; `None` if all are at their last.
@@ -451,6 +441,11 @@ impl Change {
             && self.standing() == Standing::Sound
             && !self.hides()
             && !self.levers().any(|lever| lever.is_resource)
+    }
+
+    /// Whether it takes faster code or a faster platform.
+    pub(super) fn is_cut(&self) -> bool {
+        self.levers().any(|lever| matches!(lever.id, Id::Cut(_)))
     }
 
     pub(super) fn unprotects(&self) -> bool {

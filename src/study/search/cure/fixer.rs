@@ -10,7 +10,6 @@ use crate::StudyError;
 use crate::trials::bench::Bench;
 use crate::trials::conditions::Conditions;
 use crate::trials::effort::Effort;
-use crate::trials::outcome::Outcome;
 use crate::trials::stress::{Row, StressTest, of_slos};
 use itertools::{Itertools, chain};
 use model::Loaded;
@@ -133,16 +132,8 @@ impl<'a> Fixer<'a> {
     }
 
     pub(super) fn finalist<T>(&self, change: Change, known: T, row: Row<'a>) -> Finalist<'a, T> {
-        let hardware = self.hardware(&change, row.as_written()).size;
+        let hardware = Hardware::between(self.today(), &row.as_written().variant.model).size;
         Finalist::new(change, known, row, hardware)
-    }
-
-    pub(super) fn hardware(&self, change: &Change, outcome: &Outcome<'_>) -> Hardware {
-        Hardware::between(
-            self.today(),
-            &outcome.variant.model,
-            &change.sharing_cores(),
-        )
     }
 
     fn today(&self) -> &Loaded {

@@ -2,7 +2,6 @@
 //!
 //! The checks with slower work and with other assumed values may cover only the incident, and not the whole run.
 
-use super::blame::distance;
 use super::change::{Lever, Standing};
 use super::choose::choose;
 use super::decision::Decision;
@@ -19,12 +18,13 @@ use crate::diagnosis::content::diagnosis::Diagnosis;
 use crate::diagnosis::content::fix_table::FixTable;
 use crate::diagnosis::diagnose;
 use crate::diagnosis::{Cure, CureOutcome, CureSearch, NoHelp};
+use crate::measure::key::Figure;
 use crate::measure::lost_work::default_limits;
 use crate::measure::objectives::{Objective, objectives_of};
 use crate::measure::wanted::Wanted;
 use crate::record::RunRecord;
 use crate::search::advice::{ModelFile, settings};
-use crate::trials::baseline::KnownWarnings;
+use crate::trials::baseline::{KnownWarnings, percent};
 use crate::trials::bench::Bench;
 use crate::trials::effort::Effort;
 use crate::trials::incident::{RunCost, affordable_reruns, search_budgets};
@@ -94,9 +94,8 @@ pub fn diagnose_and_cure(
         affordable_reruns(run),
     )
     .and_then(|()| decision.map_or_else(decide, Ok))
-    .and_then(|decision| question.answer(decision, &diagnosis, &mut shortlist, &mut record));
+    .and_then(|decision| question.answer(decision, &mut diagnosis, &mut shortlist, &mut record));
     let cures = shortlist.write(&mut record);
-    blame::name_settings(&mut diagnosis, (&bench, loaded), &shortlist.rows());
     match searched {
         Ok(true) => {}
         Ok(false) => record.outcome = CureOutcome::NotNeeded,
@@ -125,7 +124,7 @@ impl<'a> Question<'a> {
     fn answer(
         &self,
         Decision { bench, today }: Decision<'a>,
-        diagnosis: &Diagnosis,
+        diagnosis: &mut Diagnosis,
         shortlist: &mut Shortlist<'a>,
         record: &mut CureSearch,
     ) -> Result<bool, StudyError> {
@@ -186,6 +185,12 @@ impl<'a> Question<'a> {
 
         let leads = Leads::of_diagnosis(diagnosis, run);
         let mut screen = Screen::of(&capped, model, (run, diagnosis), aim)?;
+        if screen.today.judgement.holds() {
+            record.warnings.push(format!(
+                "the harm is too rare to test a change: none of {} further runs has it",
+                screen.today.replications()
+            ));
+        }
         let mut found = self.search(
             (&trial, &screen),
             &leads,
@@ -215,6 +220,17 @@ impl<'a> Question<'a> {
         finalists.iter_mut().for_each(|entry| trial.describe(entry));
         chosen?;
         shortlist.demote_harmful();
+        blame::name_settings(
+            diagnosis,
+            (&trial.bench, loaded),
+            (trial.today(), cost),
+            &shortlist.suspects,
+            &shortlist.finalists,
+        )?;
+        if !shortlist.has_fix() {
+            let lasting = lasting_trigger(diagnosis, run, &worst.objective);
+            record.warnings.extend(lasting);
+        }
         for at in shortlist.shown() {
             let fix = &mut shortlist.finalists[at];
             if fix.cure().holds {
@@ -269,16 +285,16 @@ impl<'a> Question<'a> {
             MAX_FIXES
         };
         // Every change on the paths of the harmed requests gets its run before any is proposed.
-        let searched = search.exhaust();
+        let searched = search.exhaust().and_then(|()| blame::suspects(&mut search));
         let table = record.table.get_or_insert_default();
         (table.tried).extend(search.tried.iter().map(|found| search.as_tried(found)));
         (record.tried, record.untried) = (table.tried.len() as u32, search.untried() as u32);
-        searched?;
+        shortlist.suspects = searched?;
         let found = search.found();
         let full = found.iter().filter(|found| found.is_full_fix());
         shortlist.propose((trial, screen), full.clone(), count)?;
         // The change that may name the deciding setting is tested however far-fetched it is.
-        let nearest = full.min_by_key(|it| distance(&it.change, it.hardware, it.irrelevance));
+        let nearest = full.min_by_key(|it| shortlist.distance(&it.change, it.irrelevance));
         let nearest = nearest.into_iter().filter(|_| trial.cost.fits_a_screen());
         shortlist.propose((trial, screen), nearest, 1)?;
         for found in search.tried.iter().filter(|found| found.is_warned_of) {
@@ -326,6 +342,20 @@ fn complete<'a>(
         record.mitigations.push(mitigation.known.cure);
     }
     Ok(())
+}
+
+/// Says so if the trigger of the first incident alone lasts longer than an SLO for availability allows.
+fn lasting_trigger(diagnosis: &Diagnosis, run: &RunRecord, slo: &Objective) -> Option<String> {
+    let trigger = diagnosis.incidents.first()?.triggers.first()?;
+    let share = (trigger.ended_s? - trigger.start_s?) / (run.simulated_s - run.warmup_s);
+    (slo.key().figure == Figure::Availability && share > 1.0 - slo.target).then(|| {
+        format!(
+            "`{}` itself lasts {} % of the measured time, and the SLO lets {} % of the requests fail",
+            trigger.label,
+            percent(share),
+            percent(1.0 - slo.target)
+        )
+    })
 }
 
 /// The first resources that were raised to no avail, and are no part of a change that helps.

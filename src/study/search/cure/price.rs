@@ -18,8 +18,8 @@ pub(crate) struct Hardware {
 }
 
 impl Hardware {
-    /// An added worker brings a core, unless its service states its cores, or is `sharing` today's.
-    pub(crate) fn between(today: &Loaded, new: &Model, sharing: &[String]) -> Self {
+    /// An added worker brings a core, unless its service states its cores.
+    pub(crate) fn between(today: &Loaded, new: &Model) -> Self {
         let (old, mut hardware) = (&today.model, Self::default());
         hardware.price.cost = Some(0.0);
         for (at, (before, after)) in old.services.iter().zip(&new.services).enumerate() {
@@ -35,7 +35,7 @@ impl Hardware {
             hardware.size += f64::from(always) + HALF * f64::from(added - always);
             let (before, after) = most_grown(old, new, at);
             // On a node with cores, the node is what is paid for.
-            let is_priced = !old.may_share_cores(at) && !sharing.contains(&before.name);
+            let is_priced = !old.may_share_cores(at);
             let cores =
                 (stated_cores(after) - stated_cores(before)).max(0.0) * f64::from(is_priced);
             let growth = cores / stated_cores(before);

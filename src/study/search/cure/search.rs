@@ -108,6 +108,14 @@ impl Found {
         self.is_plain_fix() && self.hardware == 0.0
     }
 
+    /// Whether it gives the same setting another value as a change does.
+    pub(super) fn moves_as(&self, other: &Change) -> bool {
+        let settings = self.change.setting().zip(other.setting());
+        settings.is_some_and(|(own, theirs)| own.path == theirs.path)
+            && self.change.kind() == other.kind()
+            && self.change.standing() == other.standing()
+    }
+
     /// The lower it is, the sooner the change is tested.
     pub(super) fn burden(&self) -> f64 {
         // A few lost requests may be chance, but a fix that lets most of them wait is unlikely to rank high.
@@ -193,6 +201,41 @@ impl<'a> Search<'a> {
         Ok(())
     }
 
+    /// Tries the open candidates that move one setting, with so many more events, until a change `is_wanted`.
+    pub(super) fn try_settings(
+        &mut self,
+        events: u64,
+        is_wanted: impl Fn(&Found) -> bool,
+    ) -> Result<(), StudyError> {
+        let (root, end) = (self.begin()?, self.bench.work() + events);
+        while root.outcome.harm > 0.0
+            && self.bench.work() < end
+            && !self.tried.iter().any(&is_wanted)
+        {
+            let open = self.open.get_or_insert_default();
+            let settings = open.extract_if(.., |it| it.levers[0].moves.is_some());
+            let wave = Vec::from_iter(settings.take(WAVE));
+            if wave.is_empty() {
+                break;
+            }
+            let found = self.wave(&root, &wave)?;
+            self.tried.extend(found);
+        }
+        Ok(())
+    }
+
+    /// The model without a change, from which single candidates start.
+    fn begin(&mut self) -> Result<Found, StudyError> {
+        if self.open.is_none() {
+            self.baseline = (self.measure)(&[])?.unwrap_or_default();
+            self.open = Some(self.candidates(self.today, self.leads, &Change::default()));
+        }
+        Ok(Found {
+            outcome: self.baseline,
+            ..Found::default()
+        })
+    }
+
     /// The changes that help, the best first; none includes a better one that is enough.
     pub(super) fn found(&self) -> Vec<Found> {
         let helpful = self
@@ -231,15 +274,7 @@ impl<'a> Search<'a> {
     /// Tries the next candidates that are about as relevant as each other, and follows the bottlenecks that they leave. False if
     /// there are none, or the budget is spent.
     fn widen(&mut self) -> Result<bool, StudyError> {
-        if self.open.is_none() {
-            self.baseline = (self.measure)(&[])?.unwrap_or_default();
-            self.open = Some(self.candidates(self.today, self.leads, &Change::default()));
-        }
-        let first = self.tried.len();
-        let root = Found {
-            outcome: self.baseline,
-            ..Found::default()
-        };
+        let (root, first) = (self.begin()?, self.tried.len());
         let next = self.open.iter().flatten().next();
         let least = next.map_or(0.0, |candidate| ROUND_SHARE * candidate.relevance);
         let mut count = 0;
@@ -419,7 +454,12 @@ impl<'a> Search<'a> {
             outcomes.extend(outcome.map(|outcome| (rung, outcome)));
             Ok(outcome.map_or(f64::INFINITY, |outcome| outcome.harm))
         });
-        let ends = [levers[0].probe, levers[0].rungs.len() - 1];
+        let mut ends = [levers[0].probe, levers[0].rungs.len() - 1];
+        // The language may allow only a modest amount, as Patroni has a least `ttl`.
+        let is_allowed = |rung: &usize| self.bench.model(&change(*rung).sets()).is_some();
+        if let Some(most) = (0..=ends[0]).rfind(is_allowed).filter(|it| *it < ends[0]) {
+            ends = [most; 2];
+        }
         let is_likely = *relevance
             >= if levers[0].prior <= Prior::Stated {
                 MIN_STATED_RELEVANCE_FOR_LARGEST
@@ -483,7 +523,7 @@ impl<'a> Search<'a> {
     fn priced(&self, change: Change, outcome: Outcome, irrelevance: f64) -> Found {
         let changed = self.bench.loaded(&change.sets());
         let hardware = changed.as_ref().map_or(0.0, |changed| {
-            Hardware::between(self.today, &changed.model, &change.sharing_cores()).size
+            Hardware::between(self.today, &changed.model).size
         });
         let is_warned_of = outcome.harm < HELPS * self.baseline.harm
             && changed.is_some_and(|changed| self.warnings.added_in(&changed).is_some());

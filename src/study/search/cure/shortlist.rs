@@ -1,6 +1,5 @@
 //! Proposes the finalists among what a search has found, and picks the rows of the table from their ranking.
 
-use super::blame::distance;
 use super::change::{Change, Id, Lever, Prior};
 use super::screen::Screen;
 use super::search::Found;
@@ -32,6 +31,8 @@ const ONE_MECHANISM: [&str; 4] = ["retry", "fallback", "shutdown", "rollback"];
 pub(super) struct Shortlist<'a> {
     /// Those that have passed the test; after the choice, the best first.
     pub(super) finalists: Vec<Entry<'a>>,
+    /// The settings that may decide the incident, the likeliest first.
+    pub(super) suspects: Vec<Found>,
     /// The words of all changes.
     examined: BTreeSet<String>,
     /// Those that were enough on the screen but have not passed, each with the reason.
@@ -115,6 +116,12 @@ impl<'a> Shortlist<'a> {
         self.found().any(Entry::is_enough)
     }
 
+    /// How far a change is from the mistake in the model: the suspects in their order, and then the nearest to the root cause.
+    pub(super) fn distance(&self, change: &Change, irrelevance: f64) -> (usize, u64) {
+        let position = self.suspects.iter().position(|it| it.moves_as(change));
+        (position.unwrap_or(usize::MAX), irrelevance.abs().to_bits())
+    }
+
     /// The positions of the finalists that get a row: the user's own, and the best of the others. Those include the best
     /// setting, which scripts apply, and the change that is nearest to the root cause.
     pub(super) fn shown(&self) -> Vec<usize> {
@@ -124,8 +131,8 @@ impl<'a> Shortlist<'a> {
         found.retain(|at| self.twin_of(*at).is_none());
         let mut enough = found.iter().filter(|at| fix(at).is_enough());
         let irrelevance = |at: &usize| fix(at).known.irrelevance;
-        let nearest = (enough.clone())
-            .min_by_key(|at| distance(&fix(at).change, fix(at).hardware, irrelevance(at)));
+        let nearest =
+            (enough.clone()).min_by_key(|at| self.distance(&fix(at).change, irrelevance(at)));
         // Beside a fix that is sure to meet the SLOs, one that may miss them is no help.
         let sureness = |at: &usize| (fix(at).cure().holds, fix(at).cure().is_sure);
         let least = enough.clone().chain(&given).map(sureness).max();
@@ -170,11 +177,10 @@ impl<'a> Shortlist<'a> {
     pub(super) fn demote_harmful(&mut self) {
         let count = self.finalists.iter().rposition(Entry::is_enough);
         let leading = &mut self.finalists[..count.map_or(0, |last| last + 1)];
-        let is_cut = |fix: &Entry<'_>| fix.change.levers().any(|it| matches!(it.id, Id::Cut(_)));
-        let has_better = leading
-            .iter()
-            .any(|fix| fix.is_enough() && !is_cut(fix) && fix.cure().fix.drawbacks.is_empty());
-        leading.sort_by_key(|fix| has_better && is_cut(fix));
+        let has_better = leading.iter().any(|fix| {
+            fix.is_enough() && !fix.change.is_cut() && fix.cure().fix.drawbacks.is_empty()
+        });
+        leading.sort_by_key(|fix| has_better && fix.change.is_cut());
         leading.sort_by(|a, b| a.risk().total_cmp(&b.risk()));
     }
 

@@ -34,6 +34,11 @@ fn incidents_have_their_fixes() {
 }
 
 #[test]
+fn incidents_have_their_deciding_settings() {
+    check_folder("limits");
+}
+
+#[test]
 fn the_fix_that_survives_most_comes_first() {
     check_folder("ranking");
 }
@@ -147,6 +152,7 @@ fn answer(template: &Template, sets: &[Set], question: &str) -> Result<String, S
                 diagnose_and_cure(template, &loaded, file, (&record, None), &plan, &progress)
                     .unwrap();
             assert_eq!(search.violations, 0);
+            check_limits(template, sets, &diagnosis)?;
             let mut explanation = explain(&record);
             explanation.check_causes(&record, &mut search);
             explanation.set_cures(cures, search);
@@ -154,6 +160,18 @@ fn answer(template: &Template, sets: &[Set], question: &str) -> Result<String, S
         }
         _ => return Err(format!("`{question}` is no question")),
     })
+}
+
+/// The path and the value of each deciding setting can be given to `--set`, and are those of the model.
+fn check_limits(template: &Template, sets: &[Set], diagnosis: &Diagnosis) -> Result<(), String> {
+    let model = |sets: &[Set]| template.loaded(sets).ok().map(|loaded| loaded.model);
+    for limit in diagnosis.incidents.iter().flat_map(|it| &it.limits) {
+        let restated = Set::new(&limit.path, &limit.value);
+        if model(&[sets, std::slice::from_ref(&restated)].concat()) != model(sets) {
+            return Err(format!("`{restated}` gives another model"));
+        }
+    }
+    Ok(())
 }
 
 fn with_diagnosis(explanation: &Explanation, diagnosis: &Diagnosis) -> String {

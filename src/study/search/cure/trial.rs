@@ -4,6 +4,7 @@ use super::change::{Caveat, Change, Id, Lever, Standing};
 use super::choose::Finalist;
 use super::fixer::Fixer;
 use super::ladder::HELPS;
+use super::price::Hardware;
 use super::screen::Screen;
 use super::search::Found;
 use super::trade_offs::{self, Scaling};
@@ -46,8 +47,6 @@ pub(super) struct Confirmed {
     pub(super) irrelevance: f64,
     /// Why it may only put the failure off.
     fails_later: Option<String>,
-    /// Whether it loses or degrades work in the incident that is not lost today.
-    pub(super) gives_up_work: bool,
     /// The position of the SLO at stake among the figures of `cure`.
     stake: Option<usize>,
 }
@@ -121,7 +120,7 @@ impl Tested<'_> {
 }
 
 impl<'a> Trial<'a> {
-    fn today(&self) -> &Outcome<'a> {
+    pub(super) fn today(&self) -> &Outcome<'a> {
         self.fixer.stress.today.as_written()
     }
 
@@ -350,7 +349,7 @@ impl<'a> Trial<'a> {
             is_implied: before.is_implied,
             is_unchanged: before.margin < 0.0 && self.is_unchanged(variant, after),
         });
-        let mut price = self.fixer.hardware(change, outcome).price;
+        let mut price = Hardware::between(self.loaded, &variant.model).price;
         let Scaling { instances, nodes } = Scaling::between(&today.variant, variant);
         if instances > 0.0 || nodes.round() as u32 > price.nodes {
             // Any share of a further instance is shown as a price.
@@ -376,9 +375,6 @@ impl<'a> Trial<'a> {
             trade_offs::measured(&today.variant, variant),
             row.daily_price.clone(),
             trade_offs::unseen(self.loaded, change, &variant.model),
-            (!change.sharing_cores().is_empty()).then(|| {
-                "tested with `cores` held as they are, which the command does not set".to_owned()
-            }),
             warning.map(|warning| format!("`check` warns: {warning}")),
             // The share of degraded responses is measured above.
             change
@@ -389,7 +385,6 @@ impl<'a> Trial<'a> {
         let degraded =
             [&today.variant, variant].map(|runs| runs.share(Figure::Degraded).unwrap_or(0.0));
         let is_given = change.levers().any(|lever| lever.id == Id::Given);
-        fix.gives_up_work = !trade_offs::lost_or_degraded(&today.variant, variant).is_empty();
         fix.cure = Cure {
             fix: Fix {
                 drawbacks: drawbacks.collect(),

@@ -132,7 +132,7 @@ pub fn review(
         has_objectives: !setup.is_derived,
         workloads: workloads(&calm)?,
         nodes: nodes(&calm),
-        needs: needs::Bill::new(&setup, []).needs([(MonthLoad::today(&setup), &[]); 2]),
+        needs: needs::Bill::new(&setup).needs([(MonthLoad::today(&setup), &[]); 2]),
         system: run.topology.clone(),
         assumptions: Ranges::untried(&[Assumed::new(template, file.sets, loaded)]),
         seed: loaded.model.run.seed,

@@ -1,7 +1,6 @@
 //! The size and cost of each service and pool of nodes: as it is, as today's load needs it, and as the last load does.
 
 use super::mix::MonthLoad;
-use super::proposal::Proposal;
 use super::setup::Setup;
 use crate::diagnosis::Price;
 use crate::search::cure::{Hardware, nodes_on_demand};
@@ -67,22 +66,11 @@ impl Footprint {
 /// Tells what a changed system costs.
 pub(super) struct Bill<'a> {
     setup: &'a Setup<'a>,
-    /// The services whose added workers need no further cores.
-    sharing_cores: Vec<String>,
 }
 
 impl<'a> Bill<'a> {
-    pub(super) fn new<'p>(
-        setup: &'a Setup<'a>,
-        fixes: impl IntoIterator<Item = &'p Proposal>,
-    ) -> Self {
-        Self {
-            setup,
-            sharing_cores: fixes
-                .into_iter()
-                .flat_map(|fix| fix.change.sharing_cores())
-                .collect(),
-        }
+    pub(super) fn new(setup: &'a Setup<'a>) -> Self {
+        Self { setup }
     }
 
     fn today(&self) -> MonthLoad<'a> {
@@ -93,7 +81,7 @@ impl<'a> Bill<'a> {
     pub(super) fn hardware(&self, sets: &[Set]) -> Price {
         let changed = self.setup.model(sets);
         changed
-            .map(|model| Hardware::between(self.setup.own, &model, &self.sharing_cores).price)
+            .map(|model| Hardware::between(self.setup.own, &model).price)
             .unwrap_or_default()
     }
 

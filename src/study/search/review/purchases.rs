@@ -151,10 +151,7 @@ impl<'p> Planner<'p> {
     }
 
     pub(super) fn bill(&self) -> Bill<'_> {
-        Bill::new(
-            self.setup,
-            self.additions.iter().flat_map(|addition| &addition.fix),
-        )
+        Bill::new(self.setup)
     }
 
     fn items(&self, load: MonthLoad<'p>) -> Vec<Item<'_>> {

@@ -152,10 +152,7 @@ impl<'a> Adviser<'a> {
             ..
         } = self.price_of_plan();
         record.together = Some(Together {
-            advice: Some(advice(
-                setup.file,
-                &Bill::new(setup, patched.iter().copied()).priced(&all),
-            )),
+            advice: Some(advice(setup.file, &Bill::new(setup).priced(&all))),
             peak: loads::row(setup, (peak, 1.0), &all)?,
             capacity: limited.map_or(Ok(None), |(planner, gauge)| {
                 planner.capacity(gauge, (planner.horizon(), &whole), None)
@@ -326,7 +323,7 @@ impl<'a> Adviser<'a> {
             against, change, ..
         }: &Chosen,
     ) -> bool {
-        let price = Bill::new(self.at_peak, [change]).hardware(&change.sets);
+        let price = Bill::new(self.at_peak).hardware(&change.sets);
         let adds_hardware =
             price.instances + price.nodes > 0 || price.cores + price.memory_mib > 0.0;
         *against != Concern::Capacity
@@ -338,12 +335,12 @@ impl<'a> Adviser<'a> {
             Some((planner, _)) => planner
                 .bill()
                 .beyond_today(planner.horizon(), &planner.sets(planner.horizon())),
-            None => Bill::new(self.at_peak, []).hardware(&[]),
+            None => Bill::new(self.at_peak).hardware(&[]),
         }
     }
 
     fn recommendations(&self, chosen: &[Chosen]) -> Vec<Recommendation> {
-        let bill = Bill::new(self.at_peak, chosen.iter().map(|one| &one.change));
+        let bill = Bill::new(self.at_peak);
         let plan = chosen.iter().filter(|one| one.against == Concern::Capacity);
         let cost = |count: usize| {
             bill.hardware(&merged(

@@ -65,7 +65,7 @@ impl Running<'_> {
                 };
                 let mut knob = SizedKnob::counting(sizes[0][0].path.clone(), Kind::Size(supply), 0);
                 // Without a price, a larger machine weighs as much as doubling the service would.
-                let cost = Hardware::between(self.written, &larger, &[]).price.cost;
+                let cost = Hardware::between(self.written, &larger).price.cost;
                 knob.weight = cost
                     .unwrap_or(dearest * f64::from(service.instances))
                     .max(FREE);

@@ -109,6 +109,12 @@ pub(super) fn allowed(site: &Site<'_>, mut lever: Lever) -> Option<Lever> {
         (Part::Service(id), "zone" | "zones") if model.services[*id].max_replicas() < 2 => {
             return None;
         }
+        // Without a list of all zones, the instances would only be in another order.
+        (Part::Service(_), "zones")
+            if site.value["zones"].as_array().map(Vec::len) == Some(model.zones.len()) =>
+        {
+            return None;
+        }
         (Part::Service(id), "recycle") => {
             let leaks = |step: &Step| match step {
                 Step::Leak(_) => true,
@@ -126,15 +132,20 @@ pub(super) fn allowed(site: &Site<'_>, mut lever: Lever) -> Option<Lever> {
                 if service.threading == Threading::Async {
                     return None;
                 }
-                lever.proof = vec![
-                    site.set("scheduling", "processor_sharing"),
-                    site.set("cores", service.workers),
-                ];
-                lever.shares_cores = vec![service.name.clone()];
-                lever
-                    .rungs
-                    .iter_mut()
-                    .for_each(|edit| edit.words[1] += " on the same cores");
+                let mut held = vec![site.set("cores", service.workers)];
+                // Without that key, `cores` implies it.
+                if site
+                    .loaded
+                    .sources
+                    .value(&format!("{}.scheduling", site.owner.path))
+                    .is_some()
+                {
+                    held.push(site.set("scheduling", "processor_sharing"));
+                }
+                for edit in &mut lever.rungs {
+                    edit.words[1] += " on the same cores";
+                    edit.sets.extend(held.clone());
+                }
             }
         }
         (Part::Service(_), "pools.held_per") => {

@@ -14,6 +14,10 @@ use serde_json::{Value, json};
 pub(super) fn levers(site: &Site<'_>, setting: &Setting, name: &str) -> Vec<Lever> {
     let mut levers = switches(site, setting, name);
     let examples = setting.schema["examples"].as_array().into_iter().flatten();
+    // The keys of a map that the model has already are moved one by one.
+    let today = setting.value.as_ref().and_then(Value::as_object);
+    let examples = examples
+        .filter(|example| today.is_none_or(|own| own.keys().any(|key| example.get(key).is_none())));
     let values = chain(examples.cloned(), of_model(site, setting));
     let rungs = values
         .filter(|value| Some(value) != setting.value.as_ref())

@@ -257,8 +257,8 @@ fn moves(site: &Site<'_>, setting: &Setting) -> Vec<Lever> {
         };
         lever.id = id;
         lever.prior = match prior {
-            _ if lever.prior == Prior::Remote => Prior::Remote,
             Prior::Stated if is_unusual(setting, is_raise) => Prior::Unusual,
+            Prior::Usual if lever.prior == Prior::Remote => Prior::Remote,
             prior => prior,
         };
         levers.push(lever);

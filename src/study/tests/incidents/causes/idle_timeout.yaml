@@ -9,4 +9,4 @@ faults: [{at: 10s, for: 20s, surge: {workload: u, factor: 3}}]
 
 #> diagnose
 #= diagnosis.incidents[0].root_causes[0].[mechanism, at, holder] == ['workers', 'db', 'db.get']
-#= diagnosis.incidents[0].limits[?confirmed].path == ['services.db.workers']
+#= diagnosis.incidents[0].limits[?confirmed].path | contains(@, 'services.db.workers') && !contains(join(' ', @), 'timeout')

@@ -11,5 +11,5 @@ workloads:
   users: {target: app.page, arrivals: {poisson: {rate: 5/s}}}
 
 #> diagnose
-#= diagnosis.incidents[0].limits[?confirmed].path == ['services.app.pools.db.idle_timeout']
+#= diagnosis.incidents[0].limits[0].[path, confirmed] == ['services.app.pools.db.idle_timeout', `true`]
 #~ opening connections

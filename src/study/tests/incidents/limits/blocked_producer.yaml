@@ -13,3 +13,6 @@ queues:
 faults: [{at: 40s, for: 60s, crash: {service: cassandra}}]
 workloads:
   users: {target: intake.post, policy: client, arrivals: {poisson: {rate: 25/s}}}
+
+#> advice
+#= contains(diagnosis.incidents[0].limits[:3].join(' ', [path, value, side]), 'queues.points.capacity 300 low')

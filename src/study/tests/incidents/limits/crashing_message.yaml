@@ -13,3 +13,6 @@ services:
 queues: {events: {consumer: app.handle, ack_timeout: 10s, redelivery: 5s, poison: 0.08%, poison_crashes: true}}
 workloads:
   users: {target: app.page, policy: client, arrivals: {poisson: {rate: 25/s}}}
+
+#> advice
+#= contains(diagnosis.incidents[0].limits[:3].join(' ', [path, value, side]), 'queues.events.poison_crashes true high')

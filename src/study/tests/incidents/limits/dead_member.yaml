@@ -9,3 +9,6 @@ workloads:
   users: {target: api.send, keys: {count: 10000}, arrivals: {poisson: {rate: 15/s}}}
 faults: [{at: 32.5s, for: 10s, crash: {instance: worker-1}}]
 slo: {queues: {orders: {delay: {p99: 20s}}}}
+
+#> advice
+#= contains(diagnosis.incidents[0].limits[:3].join(' ', [path, value, side]), 'queues.orders.sharing.exclusive.session 45s high')

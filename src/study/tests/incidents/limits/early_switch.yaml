@@ -14,4 +14,5 @@ config:
 
 # The switch comes 20 s before the new instances are ready.
 #> advice
+#= contains(diagnosis.incidents[0].limits[:3].join(' ', [path, value, side]), 'services.new_hall.startup 25s high')
 #= keys(fixes[0].settings) == ['config.pushes.1.at']

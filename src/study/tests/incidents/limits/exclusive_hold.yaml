@@ -15,3 +15,6 @@ workloads:
   users: {target: api.pay, policy: client, arrivals: {poisson: {rate: 40/s}}}
   analysts: {target: db.job_a, batch: {size: 1, at: 40s}}
   operators: {target: db.job_b, batch: {size: 1, at: 45s}}
+
+#> advice
+#= contains(diagnosis.incidents[0].limits[:3].join(' ', [path, value, side]), 'services.db.endpoints.job_b.0.exclusive true high')

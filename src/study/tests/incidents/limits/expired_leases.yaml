@@ -13,6 +13,7 @@ workloads:
 faults:
   - {at: 90s, for: 38s, partition: {groups: [[tariffs], [directory]]}}
 
-# A longer lease outlasts this partition, but not one of twice its length.
+# A longer lease outlasts this partition, and keeps a dead instance for longer.
 #> advice
-#= fixes[0].ids == ['raise:discovery.lease.expiry'] && fixes[0].holds && fixes[0].fails_if != null
+#= contains(diagnosis.incidents[0].limits[:3].join(' ', [path, value, side]), 'services.tariffs.discovery.lease.expiry 10s low')
+#= fixes[0].ids == ['raise:discovery.lease.expiry'] && fixes[0].holds && length(fixes[0].drawbacks) > `0`

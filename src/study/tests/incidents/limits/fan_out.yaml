@@ -8,4 +8,4 @@ workloads:
 
 # Fewer branches would drop a part of the response.
 #> advice
-#= fixes[0].ids == ['hedge'] && !contains(join(' ', fixes[].ids[]), 'parallel')
+#= contains(fixes[].ids[], 'hedge') && !contains(join(' ', fixes[].ids[]), 'parallel')

@@ -9,3 +9,12 @@ workloads:
   tills: {target: desk.book, arrivals: {poisson: {rate: 25/s}}}
 faults:
   - {at: 40s, for: 4m, partition: {groups: [[zone:east], [zone:west, zone:north]]}}
+
+# A write is lost only if the partition begins before the standby has it. No search can tell a fix for that from luck.
+#> advice
+#= search.tried == `0` && length(search.warnings) == `1` && fixes == `[]`
+
+#> advice
+#+ services.ledger.replication.lag=1ms
+#+ slo={availability: 92%, groups: {ledger: {lost_writes: 1%}}}
+#= contains(diagnosis.incidents[0].limits[:3].join(' ', [path, value, side]), 'services.ledger.replication.ttl 30s high')

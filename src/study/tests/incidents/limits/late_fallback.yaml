@@ -10,3 +10,6 @@ workloads:
   diners: {target: menu.list, policy: browser, arrivals: {poisson: {rate: 14/s}}}
 faults:
   - {at: 50s, for: 80s, crash: {service: ratings, mode: blackhole}}
+
+#> advice
+#= contains(diagnosis.incidents[0].limits[:3].join(' ', [path, value, side]), 'policies.soft.timeout 3s high')

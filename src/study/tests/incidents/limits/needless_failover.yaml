@@ -11,6 +11,7 @@ faults:
 
 # A pause of 5 s outlasts the 3 s of `promotion`. The key is tried in both directions.
 #> advice
+#= contains(diagnosis.incidents[0].limits[:3].join(' ', [path, value, side]), 'services.ledger.replication.promotion 3s low')
 #= contains(fixes[?holds].ids[], 'raise:replication.promotion')
 
 # With a standby, an endpoint outside of `read_only` writes, and gets no cache or fallback.

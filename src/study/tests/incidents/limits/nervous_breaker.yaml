@@ -17,4 +17,5 @@ faults:
 #= fixes == `[]`
 
 #> advice
-#= contains(fixes[].ids[], 'raise:circuit_breaker.window.time')
+#= contains(diagnosis.incidents[0].limits[:3].join(' ', [path, value, side]), 'policies.fuse.circuit_breaker.open_for 12s high')
+#= fixes[0].holds

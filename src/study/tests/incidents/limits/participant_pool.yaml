@@ -6,3 +6,6 @@ services:
   cards: {workers: 100, endpoints: {charge: [{wait: 4ms}]}}
 workloads:
   agents: {target: trips.book, arrivals: {poisson: {rate: 12/s}}}
+
+#> advice
+#= contains(diagnosis.incidents[0].limits[:3].join(' ', [path, value, side]), 'services.seats.pools.sql.size 2 low')

@@ -7,3 +7,6 @@ workloads:
   tills: {target: ledger.put, policy: quick, arrivals: {poisson: {rate: 25/s}}}
 faults:
   - {at: 40s, for: 9s, pause: {leader: ledger}}
+
+#> advice
+#= diagnosis.incidents[0].limits[0].key == 'replication.down_after'

@@ -6,3 +6,6 @@ services:
   cards: {workers: 100, endpoints: {charge: [{wait: 800ms}]}}
 workloads:
   agents: {target: trips.book, arrivals: {poisson: {rate: 12/s}}}
+
+#> advice
+#= diagnosis.incidents[0].limits[0].path == 'services.seats.pools.sql.size'

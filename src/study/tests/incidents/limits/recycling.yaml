@@ -15,3 +15,6 @@ services:
   db: {stateful: true, workers: 30, endpoints: {select: [compute: {lognormal: {mean: 10ms, cv: 0.5}}]}}
 workloads:
   users: {target: app.page, policy: client, arrivals: {poisson: {rate: 40/s}}}
+
+#> advice
+#= contains(diagnosis.incidents[0].limits[:3].join(' ', [path, value, side]), 'services.app.recycle.jitter 0 low')

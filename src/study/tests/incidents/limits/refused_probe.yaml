@@ -10,3 +10,7 @@ services:
     endpoints: {open: [{compute: 9ms}], alive: []}
 workloads:
   staff: {target: notes.open, keys: {count: 400}, arrivals: {poisson: {rate: 16/s}}}
+
+# The probes count against the rate limit, because they call an endpoint.
+#> advice
+#= contains(diagnosis.incidents[0].limits[:3].join(' ', [path, value, side]), 'services.notes.discovery.kubernetes.readiness.endpoint alive high')

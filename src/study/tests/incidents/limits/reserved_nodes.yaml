@@ -9,3 +9,6 @@ services:
   images: {instances: 6, workers: 8, requests: {cpu: 3}, endpoints: {urls: [compute: {lognormal: {mean: 6ms, cv: 0.5}}]}}
 workloads:
   users: {target: listing.show, policy: client, arrivals: {poisson: {rate: [{at: 0s, rate: 12/s}, {at: 40s, rate: 50/s, ramp: 90s}]}}}
+
+#> advice
+#= contains(diagnosis.incidents[0].limits[:3].join(' ', [path, value, side]), 'services.images.requests.cpu 3 high')

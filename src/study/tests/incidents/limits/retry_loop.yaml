@@ -8,3 +8,6 @@ workloads:
   phones: {target: feed.list, policy: app, arrivals: {poisson: {rate: 25/s}}}
 faults:
   - {at: 45s, for: 20s, slow: {service: archive, factor: 50}}
+
+#> advice
+#= contains(diagnosis.incidents[0].limits[:3].join(' ', [path, value, side]), 'policies.app.retry.attempts 4 high')

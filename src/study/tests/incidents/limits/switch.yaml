@@ -9,3 +9,6 @@ services:
 workloads:
   visitors: {target: finder.ask, policy: browser, arrivals: {poisson: {rate: 45/s}}}
   reindex: {target: origin.touch, arrivals: {deterministic: {rate: [{at: 0s, rate: 0/s}, {at: 40s, rate: 2/s}, {at: 80s, rate: 0/s}]}}}
+
+#> advice
+#= contains(diagnosis.incidents[0].limits[:3].join(' ', [path, value, side]), 'services.finder.endpoints.ask.0.above 40 low')
