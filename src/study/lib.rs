@@ -85,7 +85,7 @@ pub use search::compare::{
     timeline::SettingTimeline,
 };
 pub use search::review::{
-    forecast::{Forecast, ForecastFile, WorkloadForecast},
+    forecast::{Forecast, ForecastColumn, ForecastFile, WorkloadForecast},
     growth::growth_rates,
     timeline::*,
 };

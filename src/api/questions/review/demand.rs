@@ -69,6 +69,8 @@ impl ReviewRequest {
             let factors = divide(sheet, (start, own), &mut forecast.workloads, &mut warnings);
             forecast.file = Some(ForecastFile {
                 name: file.display().to_string(),
+                sheet: None,
+                total: None,
                 column,
                 factors: factors.map_err(|error| error.in_file(file))?,
             });
@@ -130,6 +132,7 @@ fn rated(model: &Model) -> Vec<WorkloadForecast> {
             load: workload.source.rate()?,
             growth: None,
             factors: None,
+            column: None,
         })
     });
     each.collect()

@@ -33,6 +33,17 @@ pub struct WorkloadForecast {
     pub growth: Option<Growth>,
     /// Its own multiples of that peak, for each month of the file.
     pub factors: Option<Vec<f64>>,
+    /// Where the file has these.
+    pub column: Option<ForecastColumn>,
+}
+
+/// A column of a forecast, or a row if its months run across.
+#[derive(Clone, PartialEq, Debug)]
+pub struct ForecastColumn {
+    /// Its heading, or its number.
+    pub name: String,
+    /// The unit in which its numbers were read, such as `req/min`.
+    pub unit: String,
 }
 
 /// What was read of a user's forecast.
@@ -40,7 +51,11 @@ pub struct WorkloadForecast {
 pub struct ForecastFile {
     /// The name of the file.
     pub name: String,
-    /// The heading or the number of the column with the demand.
+    /// That of the sheet, if the file is a workbook.
+    pub sheet: Option<String>,
+    /// The column with the total demand; `None` if only workloads have columns.
+    pub total: Option<ForecastColumn>,
+    /// The headings or the numbers of all columns that were read.
     pub column: String,
     /// The multiples of the model's peak that it has for each month.
     pub factors: Vec<f64>,
