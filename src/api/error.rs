@@ -141,6 +141,14 @@ impl Error {
         self
     }
 
+    /// Why a table in a file cannot be read.
+    pub(crate) fn of_table(error: table::Error, file: &Path) -> Self {
+        let line = error.line.unwrap_or_default() as usize;
+        let mut own = Self::input(error.message).in_file(file).at_line(line);
+        own.diagnostics[0].help = error.help;
+        own
+    }
+
     pub(crate) fn of_key(mut self, key: &str) -> Self {
         self.diagnostics[0].key = Some(key.to_owned());
         self

@@ -23,9 +23,6 @@ const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
 const GZIP: &[u8] = b"\x1f\x8b";
 const ZSTD: &[u8] = b"\x28\xb5\x2f\xfd";
 
-const OLD_CODE_PAGE: &str =
-    "it may be in an older code page, such as Windows-1252: save it as UTF-8";
-
 /// What a file has in it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Content {
@@ -146,7 +143,7 @@ pub(crate) fn read(
                 return added.map(Content::Other);
             }
         }
-        let text = text(name, &mut (&*start).chain(content))
+        let text = text(&mut (&*start).chain(content))
             .inspect_err(|why| configuration.add_undecodable(name, why))
             .map_err(ParseError::of_file)?;
         if text.trim().is_empty() {
@@ -173,7 +170,7 @@ pub(crate) fn read(
 }
 
 /// The whole content of a file that has no traces.
-pub(crate) fn text(name: &str, content: &mut dyn BufRead) -> Result<String, String> {
+pub(crate) fn text(content: &mut dyn BufRead) -> Result<String, String> {
     let mut bytes = Vec::new();
     let read = content.take(MAX_BYTES + 1).read_to_end(&mut bytes);
     read.map_err(|error| error.to_string())?;
@@ -183,14 +180,7 @@ pub(crate) fn text(name: &str, content: &mut dyn BufRead) -> Result<String, Stri
             MAX_BYTES >> 20
         ));
     }
-    // Java reads these as Latin-1.
-    if name.ends_with(".properties") && !bytes.contains(&0) && str::from_utf8(&bytes).is_err() {
-        return Ok(bytes.into_iter().map(char::from).collect());
-    }
-    model::decode(bytes).map_err(|why| match why.split_once(": `") {
-        Some((what, _quoted_line)) => format!("{what}; {OLD_CODE_PAGE}"),
-        None => why,
-    })
+    table::decode(&bytes).map_err(|why| why.to_string())
 }
 
 /// Whether a file that begins like this contains spans.
@@ -274,7 +264,7 @@ fn with_short_values<T>(
 fn reason(error: &serde_json::Error) -> String {
     let text = error.to_string();
     let reason = match text.split(" at line ").next().unwrap_or_default() {
-        "invalid unicode code point" => return format!("it is not UTF-8; {OLD_CODE_PAGE}"),
+        "invalid unicode code point" => "it is not UTF-8; save it as UTF-8",
         "expected value" => {
             "this is not JSON: a value is missing, or is one that JSON does not have, such as NaN, \
              Infinity or a string without double quotes"

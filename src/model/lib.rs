@@ -15,7 +15,6 @@
 
 mod language;
 mod lint;
-mod series;
 mod syntax;
 mod types;
 
@@ -43,7 +42,6 @@ pub use lint::{
     Conflict, conflicts, lint, lint_for_runs, peak_offered_rate, pool_conflicts,
     warning_in_scenarios,
 };
-pub use series::{CsvColumns, UsedColumn, csv_rows, only_columns};
 pub use syntax::assumption::{Alternatives, Assumption};
 pub use syntax::edit::{Document, WrittenValue, edited, yaml_text};
 pub use syntax::files::{Files, is_within};
@@ -51,6 +49,6 @@ pub use syntax::quantity::{Dimension, parse_duration, parse_quantity, parse_rate
 pub use syntax::report::{Diagnostic, DiagnosticKind, Location, Report};
 pub use syntax::set::{ModelPath, Set, SetError};
 pub use syntax::sources::Sources;
-pub use syntax::text::decode;
 pub use syntax::yaml::likely_syntax_error;
+pub use table::{UsedColumn, decode};
 pub use types::*;

@@ -65,7 +65,7 @@ impl Project {
         if self.is_on_disk(name) {
             return None;
         }
-        let decode = |bytes| model::decode(bytes).map_err(io::Error::other);
+        let decode = |bytes: Vec<u8>| model::decode(&bytes).map_err(io::Error::other);
         Some(self.bytes(name).and_then(decode))
     }
 
@@ -105,7 +105,7 @@ impl Project {
         }
         let table = |(path, columns): (String, Vec<_>)| {
             let text = self.text(&self.folder_of_main().join(&path))?;
-            Ok((path, model::only_columns(&text, &columns)))
+            Ok((path, table::only_columns(&text, &columns)))
         };
         by_file.into_iter().map(table).collect()
     }

@@ -223,7 +223,7 @@ impl Project {
         let bytes = self
             .bytes(name)
             .map_err(|error| Error::input(format!("cannot read `{}`: {error}", name.display())))?;
-        model::decode(bytes).map_err(|why| Error::input(why).in_file(name))
+        model::decode(&bytes).map_err(|why| Error::input(why.to_string()).in_file(name))
     }
 }
 

@@ -77,7 +77,7 @@ impl File {
             "managed-by: kustomize",
             "config.kubernetes.io/origin",
         ];
-        let text = crate::input::text(name, &mut &*bytes)?;
+        let text = crate::input::text(&mut &*bytes)?;
         let plain = bytes.strip_prefix(BYTE_ORDER_MARK.as_bytes());
         let obstacle = if text.contains("type.googleapis.com/envoy.admin.") {
             Some(

@@ -6,6 +6,9 @@ use super::log::{CUT_OFF, Outcome};
 use super::{Log, MAX_LINE_BYTES, Table};
 use crate::notation::median;
 use crate::system::ParseError;
+use quick_xml::events::Event;
+use quick_xml::name::QName;
+use quick_xml::{Reader, XmlVersion};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{BufRead, Read};
 
@@ -176,7 +179,7 @@ pub(super) fn csv(content: &mut dyn BufRead) -> Result<Log, ParseError> {
         let (name, thread) = (table.text(label), table.text(thread));
         // Redirects and embedded resources follow their request as `LABEL-0`, `LABEL-1` and so on.
         let number = name
-            .strip_prefix(&parent[0])
+            .strip_prefix(&*parent[0])
             .and_then(|rest| rest.strip_prefix('-'));
         let is_part = thread == parent[1]
             && number.is_some_and(|it| it.split('-').all(|it| it.parse::<u32>().is_ok()));
@@ -197,20 +200,20 @@ pub(super) fn csv(content: &mut dyn BufRead) -> Result<Log, ParseError> {
         let has_url = address.contains("://");
         samples.add(&Sample {
             label: if has_url && name == DEFAULT_LABEL {
-                &address
+                address
             } else {
-                &name
+                name
             },
             start: table.time(time)?,
             ms: table.whole(elapsed)?,
-            outcome: Outcome::of(is_ok, status.map(|at| table.text(at)).as_deref()),
+            outcome: Outcome::of(is_ok, status.map(|at| table.text(at))),
             is_transaction,
             has_url: url.map(|_| has_url),
             threads: threads.map(|at| table.number(at)).transpose()?,
-            thread: [&table.text(host), &thread],
+            thread: [table.text(host), thread],
         });
         if !is_transaction {
-            parent = [name.into_owned(), thread.into_owned()];
+            parent = [name.to_owned(), thread.to_owned()];
         }
     }
     Ok(samples.finish(table.is_cut_off))
@@ -218,42 +221,49 @@ pub(super) fn csv(content: &mut dyn BufRead) -> Result<Log, ParseError> {
 
 pub(super) fn xml(content: &mut dyn BufRead) -> Result<Log, ParseError> {
     let (mut samples, mut bytes, mut line) = (Samples::default(), Vec::new(), 1);
+    let mut reader = Reader::from_reader(content.take(0));
     // How many samples are open within a request, with that request.
     let mut depth = 0_usize;
+    let is_sample = |name: QName<'_>| matches!(name.as_ref(), "httpSample" | "sample");
     loop {
         line += bytes.iter().filter(|byte| **byte == b'\n').count();
         bytes.clear();
-        if content.take(MAX_LINE_BYTES).read_until(b'<', &mut bytes)? == 0 {
-            return Ok(samples.finish(false));
+        reader.get_mut().set_limit(MAX_LINE_BYTES);
+        let event = reader.read_event_into(&mut bytes);
+        if reader.get_ref().limit() == 0 {
+            let why = format!(
+                "a value is longer than {} MiB: save the results without responses",
+                MAX_LINE_BYTES >> 20
+            );
+            return Err(ParseError::at(line, why));
         }
-        let text = String::from_utf8_lossy(&bytes);
-        if text.starts_with("/httpSample") || text.starts_with("/sample>") {
-            depth = depth.saturating_sub(1);
-        }
-        if !matches!(
-            text.split_whitespace().next(),
-            Some("httpSample" | "sample")
-        ) {
-            continue;
-        }
-        let Some((tag, _)) = text.rsplit_once('>') else {
-            return Ok(samples.finish(true));
+        let (tag, is_open) = match event {
+            Ok(Event::Start(tag)) if is_sample(tag.name()) => (tag, true),
+            Ok(Event::Empty(tag)) if is_sample(tag.name()) => (tag, false),
+            Ok(Event::End(tag)) if is_sample(tag.name()) => {
+                depth = depth.saturating_sub(1);
+                continue;
+            }
+            Ok(Event::Eof) => return Ok(samples.finish(false)),
+            Ok(_) => continue,
+            Err(quick_xml::Error::Syntax(_)) if reader.get_mut().fill_buf()?.is_empty() => {
+                return Ok(samples.finish(true));
+            }
+            Err(_) => {
+                return Err(ParseError::at(
+                    line,
+                    "this is not XML in UTF-8: save the results again",
+                ));
+            }
         };
-        let pieces = Vec::from_iter(tag.split('"'));
         let attribute = |name: &str| {
-            let is_it = |pair: &&[&str; 2]| {
-                pair[0]
-                    .split_whitespace()
-                    .last()
-                    .and_then(|it| it.strip_suffix('='))
-                    == Some(name)
-            };
-            pieces
-                .as_chunks::<2>()
-                .0
-                .iter()
-                .find(is_it)
-                .map(|pair| pair[1])
+            let value = tag.try_get_attribute(name).ok()??;
+            Some(
+                value
+                    .normalized_value(XmlVersion::Implicit1_0)
+                    .ok()?
+                    .into_owned(),
+            )
         };
         let number = |name: &str| {
             attribute(name)?
@@ -263,7 +273,7 @@ pub(super) fn xml(content: &mut dyn BufRead) -> Result<Log, ParseError> {
         };
         let is_part = depth > 0;
         let is_transaction = attribute("rm").is_some_and(|it| it.starts_with(TRANSACTION));
-        depth += usize::from(!tag.ends_with('/') && (is_part || !is_transaction));
+        depth += usize::from(is_open && (is_part || !is_transaction));
         if is_part {
             samples.parts += 1;
             continue;
@@ -275,19 +285,16 @@ pub(super) fn xml(content: &mut dyn BufRead) -> Result<Log, ParseError> {
                 "a sample needs the numbers `ts` and `t`, `lb` and `s`: save the results with them";
             return Err(ParseError::at(line, why));
         };
-        let label = label
-            .replace("&lt;", "<")
-            .replace("&gt;", ">")
-            .replace("&amp;", "&");
+        let [host, thread] = ["hn", "tn"].map(|name| attribute(name).unwrap_or_default());
         samples.add(&Sample {
             label: &label,
             start: start / 1e3,
             ms,
-            outcome: Outcome::of(success == "true", attribute("rc")),
+            outcome: Outcome::of(success == "true", attribute("rc").as_deref()),
             is_transaction,
-            has_url: Some(tag.starts_with("httpSample")),
+            has_url: Some(tag.name().as_ref() == "httpSample"),
             threads: number("na"),
-            thread: ["hn", "tn"].map(|name| attribute(name).unwrap_or_default()),
+            thread: [&host, &thread],
         });
     }
 }

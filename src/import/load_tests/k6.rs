@@ -111,11 +111,11 @@ pub(super) fn csv(content: &mut dyn BufRead) -> Result<Log, ParseError> {
     points.log.is_coarse = true;
     while table.next()? {
         let metric = table.text(metric);
-        if !METRICS.contains(&&*metric) {
+        if !METRICS.contains(&metric) {
             continue;
         }
         let [method, name, scenario, group, status, expected_response] =
-            tags.map(|at| table.text(at).into_owned());
+            tags.map(|at| table.text(at).to_owned());
         let tags = Tags {
             method,
             name,
@@ -130,7 +130,7 @@ pub(super) fn csv(content: &mut dyn BufRead) -> Result<Log, ParseError> {
             // Somewhere in that second: these shares are spread evenly, whichever points get them.
             end += (points.log.requests.len() as f64 * 0.618_034).fract();
         }
-        points.add(&metric, end, table.number(value)?, tags);
+        points.add(metric, end, table.number(value)?, tags);
     }
     Ok(points.finish(table.is_cut_off))
 }

@@ -47,7 +47,7 @@ fn quantiles(table: &Table<'_>, shortest: usize) -> Result<Quantiles, ParseError
     let mut all = Vec::new();
     for percent in PERCENTS {
         let column = table.column(&format!("{percent}%"));
-        if let Some(column) = column.filter(|at| !matches!(&*table.text(*at), "N/A" | "")) {
+        if let Some(column) = column.filter(|at| !matches!(table.text(*at), "N/A" | "")) {
             all.push((f64::from(percent) / 100.0, table.whole(column)?));
         }
     }
@@ -87,7 +87,7 @@ pub(super) fn stats(content: &mut dyn BufRead) -> Result<Found, ParseError> {
         Table::new(content, STATS)?;
     let (mut step, mut all_rates) = (LoadStep::default(), 0.0);
     while table.next()? {
-        let name = [method, name].map(|at| table.text(at).into_owned());
+        let name = [method, name].map(|at| table.text(at).to_owned());
         let count = table.whole(count)?;
         if count > 0.0 && !is_all(&name[0], &name[1]) {
             let totals = [count, table.whole(failed)?, count * table.number(mean)?];
@@ -128,7 +128,7 @@ pub(super) fn history(content: &mut dyn BufRead) -> Result<Found, ParseError> {
     let mut series: BTreeMap<[String; 2], (Totals, Vec<Row>)> = BTreeMap::new();
     while table.next()? {
         let (before, rows) = series
-            .entry([method, name].map(|at| table.text(at).into_owned()))
+            .entry([method, name].map(|at| table.text(at).to_owned()))
             .or_default();
         let count = table.whole(count)?;
         let now = [count, table.whole(failed)?, count * table.number(mean)?];

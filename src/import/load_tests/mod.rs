@@ -18,11 +18,11 @@ mod traced;
 pub(crate) use kinds::add_kinds;
 pub(crate) use traced::add_traced;
 
+use self::table::Table;
 use crate::notation::names::shown;
 use crate::system::{LoadStep, Note, ParseError, System};
 use log::Log;
 use std::io::BufRead;
-use table::Table;
 
 const READ: &str = "results of k6, Locust and JMeter are read";
 
@@ -55,7 +55,7 @@ impl Format {
         let head = String::from_utf8_lossy(&head[..head.len().min(64 << 10)]);
         let head = head.trim_start_matches('\u{feff}').trim_start();
         let has = |parts: &[&str]| parts.iter().all(|part| head.contains(part));
-        let has_columns = |names: &[&str]| table::header(head, names).is_some();
+        let has_columns = |names: &[&str]| ::table::Table::separator(head, names).is_some();
         let first = head.lines().next().unwrap_or_default();
         Some(if head.starts_with('{') {
             let has_type = has(&["\"Point\""]) || has(&["\"Metric\""]);

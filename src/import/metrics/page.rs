@@ -7,7 +7,6 @@ use super::meaning::Description;
 use super::series::{Labels, extent};
 use super::store::{NAME, Raw, Store};
 use crate::notation::Words;
-use model::CsvColumns;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
@@ -202,16 +201,11 @@ impl Page {
 
 /// The time in a header such as `Date: Sun, 06 Nov 1994 08:49:37 GMT`.
 fn date(text: &str) -> Option<f64> {
-    const MONTHS: Words = Words("Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec");
     let (first_sample, _) = body(text).next()?;
     let mut headers = text.lines().take(first_sample - 1);
     let line = headers.find(|line| line.to_ascii_lowercase().starts_with("date:"))?;
-    let [_, _, day, month, year, time, _] = *Vec::from_iter(line.split_whitespace()) else {
-        return None;
-    };
-    let month = 1 + MONTHS.iter().position(|name| name == month)?;
-    let date = format!("{year}-{month:02}-{day}T{time}Z");
-    CsvColumns::new("").times(&[(1, &date)]).ok()?.pop()
+    let time = table::Timestamp::read(line.split_once(':')?.1.trim(), table::DayOrder::DayFirst)?;
+    time.ok().map(table::Timestamp::seconds)
 }
 
 /// Adds the series of pages. Returns whether the time between some of them had to be guessed. If the user gives the

@@ -5,7 +5,7 @@ use super::series::{LONGEST, Labels};
 use super::store::{NAME, Raw, Store};
 use crate::notation::{Words, median};
 use crate::system::ParseError;
-use model::CsvColumns;
+use ::table::{Row, Table, Unit};
 use std::collections::BTreeMap;
 
 /// The names of the column with the times.
@@ -30,31 +30,15 @@ pub(crate) fn is_table(text: &str) -> bool {
 
 /// Adds the series in a table.
 pub(super) fn add(file: &str, text: &str, store: &mut Store) -> Result<(), ParseError> {
-    let rows = model::csv_rows(text).map_err(ParseError::of_file)?;
-    let column = |cells: &[String], names: &[&str]| {
-        let is_named = |cell: &String| names.iter().any(|name| cell.eq_ignore_ascii_case(name));
-        cells.iter().position(is_named)
-    };
-    let header = rows
-        .iter()
-        .enumerate()
-        .find_map(|(at, (_, cells))| Some((at, column(cells, &TIMES)?)));
+    let column = |row: &Row, names: &[&str]| names.iter().filter_map(|name| row.column(name)).min();
     let why = "there is no `time` column: request rates need one; use `stormglass fit` for other measurements";
-    let (header, time) = header.ok_or_else(|| ParseError::of_file(why))?;
-    let (names, rows) = (&rows[header].1, &rows[header + 1..]);
-    let is_too_long =
-        |cells: &[String]| cells.iter().skip(names.len()).any(|cell| !cell.is_empty());
-    if let Some((line, _)) = rows.iter().find(|(_, cells)| is_too_long(cells)) {
-        let message = "this row has more cells than the header; numbers with a comma need quotes";
-        return Err(ParseError::at(*line as usize, message));
-    }
-    let columns = CsvColumns::new(text);
-    let times: Vec<_> = rows
-        .iter()
-        .map(|(line, cells)| (*line, cell(cells, time)))
-        .collect();
-    let times = columns.times(&times).map_err(ParseError::of_file)?;
-    if let Some(((line, _), _)) = rows
+    let table = Table::of_text(text, |row| column(row, &TIMES).is_some())?;
+    let mut table = table.ok_or_else(|| ParseError::of_file(why))?;
+    let (rows, time) = (table.rest()?, column(&table.header, &TIMES));
+    let times = table.times(&Vec::from_iter(
+        rows.iter().map(|row| (row.line, row.cell(time))),
+    ))?;
+    if let Some((Row { line, .. }, _)) = rows
         .iter()
         .zip(&times)
         .find(|(_, at)| (*at - times[0]).abs() > LONGEST)
@@ -63,22 +47,29 @@ pub(super) fn add(file: &str, text: &str, store: &mut Store) -> Result<(), Parse
         return Err(ParseError::at(*line as usize, message));
     }
 
-    let rows_of_series = column(names, &["series", "metric"]).zip(column(names, &["value"]));
+    let rows_of_series =
+        column(&table.header, &["series", "metric"]).zip(table.header.column("value"));
     // By name and column, as several columns may have one name.
     let mut series: BTreeMap<(&str, usize), Series<'_>> = BTreeMap::new();
-    for ((line, cells), at) in rows.iter().zip(times) {
+    for (row, at) in rows.iter().zip(times) {
         let named = match rows_of_series {
-            Some((name, value)) => vec![(cell(cells, name), value)],
-            None => names.iter().map(String::as_str).zip(0..).collect(),
+            Some((name, value)) => vec![(row.cell(name), value)],
+            None => table
+                .header
+                .cells
+                .iter()
+                .map(String::as_str)
+                .zip(0..)
+                .collect(),
         };
         // A column without a name has the numbers of the rows.
         for (name, column) in named
             .into_iter()
-            .filter(|&(name, column)| column != time && !name.is_empty())
+            .filter(|&(name, column)| Some(column) != time && !name.is_empty())
         {
             let (times, values) = series.entry((name, column)).or_default();
             times.push(at);
-            values.push((*line, cell(cells, column)));
+            values.push((row.line, row.cell(column)));
         }
     }
     let (mut found, mut before) = (Vec::new(), "");
@@ -94,7 +85,7 @@ pub(super) fn add(file: &str, text: &str, store: &mut Store) -> Result<(), Parse
                 "an hour repeats here, as when clocks are set back: it is read as the next hour";
             store.note(&format!("{file}:{line}"), text);
         }
-        if let Some(mut raw) = raw(name, &series, columns)? {
+        if let Some(mut raw) = raw(name, &series, &table)? {
             raw.labels.insert("column".to_owned(), column.to_string());
             found.push(raw);
         }
@@ -154,19 +145,13 @@ fn without_clock_change((times, cells): &mut Series<'_>) -> Result<Option<u64>, 
     Ok(change.map(|first| cells[first].0))
 }
 
-fn cell(row: &[String], column: usize) -> &str {
-    row.get(column).map_or("", String::as_str)
-}
-
 /// A series with its labels; `None` if it has no numbers.
 fn raw(
     name: &str,
     (times, cells): &Series<'_>,
-    columns: CsvColumns,
+    table: &Table<'_>,
 ) -> Result<Option<Raw>, ParseError> {
-    let numbers = columns
-        .leading_numbers(cells)
-        .map_err(|why| ParseError::of_file(format!("`{name}`: {why}")))?;
+    let numbers = table.numbers(cells)?;
     let Some((_, unit)) = numbers.iter().flatten().next() else {
         return Ok(None);
     };
@@ -265,19 +250,8 @@ fn rate(number: f64, unit: &str, name: &str) -> f64 {
         .iter()
         .find(|(prefix, _)| unit.strip_prefix(prefix).is_some_and(is_unit));
     let factor = prefix.map_or(1.0, |(_, factor)| *factor);
-    let words = format!("{unit} {name}")
-        .to_ascii_lowercase()
-        .replace(" per ", "/");
-    let seconds =
-        words
-            .split([' ', '(', ')', '[', ']'])
-            .find_map(|word| match word.rsplit('/').next()? {
-                "rpm" => Some(60.0),
-                _ if !word.contains('/') => None,
-                "m" | "min" | "minute" => Some(60.0),
-                "h" | "hr" | "hour" => Some(3600.0),
-                "d" | "day" => Some(86_400.0),
-                _ => None,
-            });
-    number * factor / seconds.unwrap_or(1.0)
+    // A label may have a path such as `/day`.
+    let own = name.split('{').next().unwrap_or_default();
+    let period_s = Unit::of(unit).period_s.or(Unit::of(own).period_s);
+    number * factor / period_s.unwrap_or(1.0)
 }

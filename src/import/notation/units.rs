@@ -117,21 +117,11 @@ pub(crate) fn is_same_name(one: &str, other: &str) -> bool {
 
 /// The text behind base64, as in Kubernetes' secrets.
 pub(crate) fn decoded(text: &str) -> Option<String> {
-    const DIGITS: &[u8] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-    let (mut bytes, mut bits, mut known) = (Vec::new(), 0u32, 0);
-    for digit in text
-        .bytes()
-        .filter(|b| !b.is_ascii_whitespace() && *b != b'=')
-    {
-        let value = DIGITS.iter().position(|known| *known == digit)?;
-        bits = bits << 6 | value as u32;
-        known += 6;
-        if known >= 8 {
-            known -= 8;
-            bytes.push((bits >> known) as u8);
-        }
-    }
-    String::from_utf8(bytes).ok()
+    let digits = text.replace(|sign: char| sign.is_ascii_whitespace() || sign == '=', "");
+    String::from_utf8(
+        base64::Engine::decode(&base64::prelude::BASE64_STANDARD_NO_PAD, digits).ok()?,
+    )
+    .ok()
 }
 
 /// A duration as the model language writes it.

@@ -63,6 +63,12 @@ impl ParseError {
     }
 }
 
+impl From<table::Error> for ParseError {
+    fn from(error: table::Error) -> Self {
+        Self::at(error.line.unwrap_or_default() as usize, error)
+    }
+}
+
 impl Unreadable {
     /// Of a whole file, or of an option.
     pub(crate) fn of(name: &str, message: String) -> Self {

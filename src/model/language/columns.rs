@@ -2,17 +2,13 @@
 
 use crate::language::reader::{Reader, Spanned};
 use crate::language::shape::words;
-use crate::series::{Cells, ColumnError, Decimal};
 use crate::syntax::files::MAX_CSV;
 use crate::syntax::problem::Problem;
-use crate::syntax::text::NotText;
+use crate::syntax::suggest::did_you_mean;
 use crate::syntax::tree::truncated;
+use table::Decimal;
 
 const NOT_QUOTED: &str = "errors do not quote a file outside of the model's folder; copy it into that folder to see the details";
-
-fn is_not_text(error: &std::io::Error) -> bool {
-    error.get_ref().is_some_and(|why| why.is::<NotText>())
-}
 
 /// A column of a file, as a model names it.
 pub(crate) struct Column<'a> {
@@ -27,7 +23,7 @@ impl Column<'_> {
     pub(crate) fn read<T>(
         &self,
         cx: &mut Reader<'_>,
-        values: impl FnOnce(&Cells<'_>) -> Result<T, ColumnError>,
+        values: impl FnOnce(&table::Column<'_>) -> Result<T, table::Error>,
     ) -> Option<T> {
         let file = self.file;
         let text = match cx.files.read(file) {
@@ -35,12 +31,6 @@ impl Column<'_> {
             Ok(_) => {
                 let most = MAX_CSV >> 20;
                 cx.problem(file.span, format!("the file is larger than {most} MiB"));
-                return None;
-            }
-            // The message for a wrong encoding quotes its line.
-            Err(error) if is_not_text(&error) && !cx.files.may_quote(file) => {
-                cx.problem(file.span, "the file is not text")
-                    .help(NOT_QUOTED);
                 return None;
             }
             Err(error) => {
@@ -53,7 +43,9 @@ impl Column<'_> {
                 return None;
             }
         };
-        let read = Cells::find(&text, self.name, self.decimal).and_then(|cells| {
+        let suggest =
+            |known: &[&str]| did_you_mean(self.name, known, "the file has", "the header is empty");
+        let read = table::Column::find(&text, self.name, self.decimal, suggest).and_then(|cells| {
             cx.files.note_column(file, cells.used());
             values(&cells)
         });
@@ -70,12 +62,11 @@ impl Column<'_> {
                 None
             }
             Err(error) => {
-                let at = if error.of_file {
-                    file.span
-                } else {
-                    self.name.span
+                let message = match error.line {
+                    Some(line) => format!("in line {line} of the file, {}", error.message),
+                    None => error.message,
                 };
-                let mut problem = Problem::new(at, error.message);
+                let mut problem = Problem::new(self.name.span, message);
                 problem.help = error.help;
                 cx.problems.push(problem);
                 None

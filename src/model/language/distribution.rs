@@ -6,13 +6,13 @@ use crate::language::defs::Defs;
 use crate::language::quantity::{Count, Number, PositiveDuration, PositiveNumber};
 use crate::language::reader::{List, Reader, Spanned, Value};
 use crate::language::shape::{choice, record};
-use crate::series::Decimal;
 use crate::syntax::problem::Span;
 use crate::syntax::quantity::parse_duration;
 use crate::syntax::tree::{Node, NodeKind};
 use crate::types::Distribution;
 use clock::Duration;
 use serde_json::{Value as Json, json};
+use table::Decimal;
 
 /// The 90th, 95th and 99th percentiles of the standard normal distribution.
 const Z_90: f64 = 1.281_551_565_544_600_4;
@@ -269,7 +269,8 @@ impl DistributionShape {
                     name: &shape.column,
                     decimal: shape.decimal.as_ref().map(|decimal| decimal.value),
                 };
-                let mut values = column.read(cx, |cells| cells.durations(shape.unit.0))?;
+                let mut values =
+                    column.read(cx, |cells| super::measured::durations(cells, shape.unit.0))?;
                 values.sort_by(f64::total_cmp);
                 Distribution::Empirical(values)
             }

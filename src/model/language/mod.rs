@@ -4,6 +4,7 @@
 mod columns;
 pub(crate) mod decisions;
 mod defs;
+mod measured;
 mod quantity;
 mod reader;
 pub(crate) mod shape;

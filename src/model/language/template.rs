@@ -3,7 +3,6 @@
 use crate::language::file::{Ends, drop_extensions, read_tree, read_with};
 use crate::language::root;
 use crate::language::variants::{Scenario, read_each, read_scenarios};
-use crate::series::UsedColumn;
 use crate::syntax::files::{Files, Folder, MAX_FILE};
 use crate::syntax::report::Report;
 use crate::syntax::set::{self, Set};
@@ -17,6 +16,7 @@ use std::fmt;
 use std::io;
 use std::path::Path;
 use std::sync::{Mutex, PoisonError};
+use table::UsedColumn;
 
 /// A model file and the files that it names, as they were when they were first read. Later changes of the
 /// files have no effect.

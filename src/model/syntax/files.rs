@@ -1,9 +1,8 @@
 //! The files that a model is read from: its own, and those that it names.
 
-use crate::series::UsedColumn;
-use crate::syntax::text;
 use std::io::{self, Read};
 use std::path::{Component, Path, PathBuf};
+use table::UsedColumn;
 
 /// The largest model file, in bytes.
 pub(crate) const MAX_FILE: u64 = 8 << 20;
@@ -82,5 +81,5 @@ pub(crate) fn read_limited(path: &Path, most: u64) -> io::Result<String> {
         let message = format!("it is larger than {} MiB", most >> 20);
         return Err(io::Error::other(message));
     }
-    text::read(bytes).map_err(io::Error::other)
+    table::decode(&bytes).map_err(io::Error::other)
 }

@@ -5,13 +5,14 @@ use crate::syntax::files::{MAX_FILE, read_limited};
 use crate::syntax::problem::{Problem, Span};
 use crate::syntax::report::{Diagnostic, Location, Report};
 use crate::syntax::set::{Set, find, value_at};
-use crate::syntax::text::{NotText, sanitized};
+use crate::syntax::text::sanitized;
 use crate::syntax::tree::Node;
 use crate::syntax::yaml;
 use miette::{LabeledSpan, NamedSource, Severity};
 use std::borrow::Cow;
 use std::path::Path;
 use std::sync::{Arc, OnceLock};
+use table::NotText;
 
 /// The texts of a model, and the places of its keys in them.
 #[derive(Clone, Debug)]

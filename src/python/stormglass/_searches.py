@@ -214,6 +214,7 @@ class Searches:
         peak: Texts = (),
         demand: AnyPath | None = None,
         demand_column: str | None = None,
+        demand_sheet: str | None = None,
         margin: str | None = None,
         survive: Literal["instance", "node", "zone"] | None = None,
         start: str | None = None,
@@ -237,6 +238,7 @@ class Searches:
             peak: A month whose demand is multiplied, such as `2028-02=3x`.
             demand: Your own forecast: a CSV or `.xlsx` file with the peak requests per second of
                 each month or quarter, in all or by workload.
+            demand_sheet: The name of the workbook's sheet with the forecast, if several may be it.
             demand_column: The heading or the number of the forecast's column with the demand, if
                 several may be it.
             margin: The reserve that the plan keeps above the demand; by default `5%`.
@@ -257,6 +259,7 @@ class Searches:
             peak=texts(peak),
             demand=demand,
             demand_column=demand_column,
+            demand_sheet=demand_sheet,
             margin=margin,
             survive=survive,
             start=optional(start),

@@ -59,7 +59,7 @@ impl ModelFile {
             let why = format!("it is larger than {} MiB", MAX_FILE >> 20);
             return Err(io::Error::other(why));
         }
-        api::model::decode(bytes).map_err(io::Error::other)
+        api::model::decode(&bytes).map_err(io::Error::other)
     }
 
     /// Writes the whole text or nothing, unless the file no longer has the text `expected`. Its line ends and

@@ -2,6 +2,7 @@
 
 use crate::measured::TOLERANCE;
 use crate::{Error, Project};
+use ::table::{Decimal, Row, Table};
 use model::{Dimension, parse_quantity};
 use std::io::BufRead;
 use std::path::Path;
@@ -34,21 +35,16 @@ pub(super) fn table(
     if import::is_load_test(text.as_bytes()) {
         return Ok(None);
     }
-    let rows = model::csv_rows(&text).map_err(|why| refuse(0, why))?;
-    // Spreadsheets have titles above the header.
-    let header = rows.iter().enumerate().find_map(|(at, (_, cells))| {
-        let column = |name: &str| cells.iter().position(|it| it.eq_ignore_ascii_case(name));
-        column("metric").zip(column("value"))?;
-        Some((at, ["metric", "value", "spread", "from", "to"].map(column)))
-    });
-    let Some((header, columns)) = header else {
+    let unreadable = |error| Error::of_table(error, file);
+    let is_header = |row: &Row| row.column("metric").and(row.column("value")).is_some();
+    let Some(mut table) = Table::of_text(&text, is_header).map_err(unreadable)? else {
         let why = "no line names the columns `metric` and `value`";
         return Err(refuse(1, why.to_owned()));
     };
+    let columns = ["metric", "value", "spread", "from", "to"].map(|name| table.header.column(name));
     let mut targets = Vec::new();
-    for (line, cells) in &rows[header + 1..] {
-        let cell = |at: Option<usize>| cells.get(at?).map(String::as_str);
-        let [metric, value, spread, from, to] = columns.map(|at| cell(at).unwrap_or(""));
+    for row @ Row { line, .. } in &table.rest().map_err(unreadable)? {
+        let [metric, value, spread, from, to] = columns.map(|at| row.cell(at));
         let refuse = |why| refuse(*line, why);
         if metric.is_empty() || value.is_empty() {
             let missing = if metric.is_empty() { "metric" } else { "value" };
@@ -91,18 +87,18 @@ fn tolerance(metric: &str, value: f64) -> f64 {
 
 /// A quantity as models write it, from one as spreadsheets do: `20,5 ms`.
 fn plain(text: &str) -> Result<String, String> {
-    let plain = text.replace(char::is_whitespace, "");
-    let plain = plain.replace(['µ', 'μ'], "u");
-    let Some((whole, rest)) = plain.split_once(',') else {
-        return Ok(plain);
-    };
-    let digits = rest.bytes().take_while(u8::is_ascii_digit).count();
-    if plain.contains('.') || rest.contains(',') || digits == 3 && whole != "0" {
-        return Err(format!(
+    let (number, unit) = ::table::split(text);
+    let decimal = Decimal::of([(0, number)], false).map_err(|_| {
+        format!(
             "the comma in `{text}` may separate thousands: leave it out, or write a decimal point"
-        ));
-    }
-    Ok(format!("{whole}.{rest}"))
+        )
+    })?;
+    let number = decimal
+        .read(number)
+        .map_or(number.to_owned(), |(value, _)| value.to_string());
+    Ok((number + unit)
+        .replace(char::is_whitespace, "")
+        .replace(['µ', 'μ'], "u"))
 }
 
 /// A value in the unit of a metric; a bare number has that unit.

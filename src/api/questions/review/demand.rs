@@ -1,14 +1,14 @@
 //! The demand by month, from `growth`, `peak` or the file of `demand`, and the reserve on top of it.
 
 use super::ReviewRequest;
-use super::calendar;
-use super::sheet::{self, Row, Sheet, Wanted};
 use crate::project::unreadable;
 use crate::{Error, Project};
 use itertools::Itertools;
 use model::{Model, Source};
+use std::io::Read;
 use study::review::{Month, ReviewPlan};
-use study::{Forecast, ForecastFile, Load, WorkloadForecast, growth_rates};
+use study::{Forecast, ForecastColumn, ForecastFile, Load, WorkloadForecast, growth_rates};
+use table::forecast::{self, Demand, Month as Row, Wanted};
 
 /// Each month takes runs of its own.
 const MAX_MONTHS: u32 = 60;
@@ -16,7 +16,7 @@ const MAX_MONTHS: u32 = 60;
 const MAX_FACTOR: f64 = 100.0;
 /// A forecast gets a warning if its first month differs from the model by this factor.
 const SURPRISING: f64 = 1.5;
-/// The same for its first line, in whichever month, if its heading has no unit.
+/// Without a unit, a forecast that begins so far from the model needs a word from the user.
 const MAX_FACTOR_WITHOUT_UNIT: f64 = 3.0;
 
 impl ReviewRequest {
@@ -41,43 +41,62 @@ impl ReviewRequest {
                 )
                 .of_key("demand"));
             }
-            let bytes = project
-                .bytes(file)
+            let mut bytes = Vec::new();
+            let content = project.reader(file);
+            content
+                .and_then(|it| it.take(forecast::MAX_BYTES + 1).read_to_end(&mut bytes))
                 .map_err(|error| unreadable(file, &error))?;
             let all = rated(model);
-            let names = Vec::from_iter(all.iter().map(|it| &*it.name).filter(|_| all.len() > 1));
             let wanted = Wanted {
+                sheet: self.demand_sheet.as_deref(),
                 column: self.demand_column.as_deref(),
                 start: plan.start.map(number),
-                workloads: &names,
+                workloads: &Vec::from_iter(all.iter().map(|it| &*it.name)),
             };
-            let mut sheet = sheet::read(bytes, wanted).map_err(|error| error.in_file(file))?;
+            let mut sheet =
+                forecast::read(&bytes, wanted).map_err(|error| Error::of_table(error, file))?;
             warnings = std::mem::take(&mut sheet.warnings);
-            let firsts = sheet
-                .by_workload
-                .iter()
-                .map(|(_, rows)| &rows[0])
-                .chain(sheet.rows.first());
+            let columns = Vec::from_iter(
+                sheet
+                    .by_workload
+                    .iter()
+                    .map(|(_, own)| own)
+                    .chain(&sheet.total),
+            );
             // Nothing can be bought in the past.
-            let first = firsts
-                .map(|row| row.month)
+            let first = columns
+                .iter()
+                .map(|it| it.months[0].month)
                 .min()
                 .max(current_month().map(number));
             let start = number(*plan.start.get_or_insert(date(first.unwrap_or_default())));
-            let (column, own) = (sheet.column.clone(), Load::of(model, None)?.own());
+            let reading = Reading {
+                start,
+                is_confirmed: self.demand_column.is_some(),
+            };
             forecast.workloads = all;
-            let factors = divide(sheet, (start, own), &mut forecast.workloads, &mut warnings);
+            let factors = reading.divide(
+                &sheet,
+                Load::of(model, None)?.own(),
+                &mut forecast.workloads,
+                &mut warnings,
+            );
             forecast.file = Some(ForecastFile {
                 name: file.display().to_string(),
-                sheet: None,
-                total: None,
-                column,
+                sheet: sheet.sheet.clone(),
+                total: sheet.total.as_ref().map(source),
+                column: columns.iter().map(|it| &it.column).unique().join(", "),
                 factors: factors.map_err(|error| error.in_file(file))?,
             });
-        } else if self.demand_column.is_some() {
+        } else if self.demand_column.is_some() || self.demand_sheet.is_some() {
+            let key = if self.demand_sheet.is_some() {
+                "demand_sheet"
+            } else {
+                "demand_column"
+            };
             return Err(
-                Error::input("it names a column of a forecast; give that with `--demand`")
-                    .of_key("demand_column"),
+                Error::input("it names a part of a forecast; give that with `--demand`")
+                    .of_key(key),
             );
         }
         if let Some((_, text)) = &plan.growth {
@@ -157,87 +176,118 @@ fn growing(text: &str, model: &Model) -> Result<Vec<WorkloadForecast>, String> {
     Ok(all)
 }
 
-/// Gives the `workloads` their own forecasts. Returns the factors of the others, which share what is left of a total.
-fn divide(
-    mut sheet: Sheet,
-    (start, own): (u32, f64),
-    workloads: &mut [WorkloadForecast],
-    warnings: &mut Vec<String>,
-) -> Result<Vec<f64>, Error> {
-    let lasts = sheet
-        .by_workload
-        .iter()
-        .filter_map(|(_, rows)| rows.last())
-        .chain(sheet.rows.last());
-    if let Some((early, late)) = lasts
-        .minmax_by_key(|row| row.month)
-        .into_option()
-        .filter(|(a, b)| a.month != b.month)
-    {
-        let why = format!(
-            "this forecast ends in {}, but another goes on until {}",
-            date(early.month),
-            date(late.month)
-        );
-        return Err(Error::input(why)
-            .at_line(early.line)
-            .help("give each workload a demand for the last month"));
+fn source(demand: &Demand) -> ForecastColumn {
+    ForecastColumn {
+        name: demand.column.clone(),
+        unit: demand
+            .unit
+            .map_or("multiples of today's peak".to_owned(), |unit| {
+                unit.to_string()
+            }),
     }
-    let (mut length, mut today, mut taken) = (0, own, Vec::new());
-    for workload in workloads {
-        if let Some((name, rows)) = sheet
+}
+
+/// Turns the columns of a forecast into multiples of the model's load.
+#[derive(Clone, Copy)]
+struct Reading {
+    start: u32,
+    /// Whether the user has named the column.
+    is_confirmed: bool,
+}
+
+impl Reading {
+    /// Gives the `workloads` their own forecasts. Returns the factors of the others, which share what is left of a total.
+    fn divide(
+        self,
+        sheet: &forecast::Forecast,
+        own: f64,
+        workloads: &mut [WorkloadForecast],
+        warnings: &mut Vec<String>,
+    ) -> Result<Vec<f64>, Error> {
+        let columns = sheet
             .by_workload
-            .iter_mut()
-            .find(|(name, _)| *name == workload.name)
-        {
-            rows.iter_mut()
-                .filter(|_| sheet.has_multiples)
-                .for_each(|row| row.load *= workload.load);
-            let found = factors(
-                rows.clone(),
-                (start, workload.load),
-                &format!(" of `{name}`"),
-                warnings,
-            )?;
-            (length, today) = (found.len(), today - workload.load);
-            taken.resize(length, 0.0);
-            taken
-                .iter_mut()
-                .zip(&found)
-                .for_each(|(sum, factor)| *sum += factor * workload.load);
-            workload.factors = Some(found);
+            .iter()
+            .map(|(_, own)| own)
+            .chain(&sheet.total);
+        let lasts = columns
+            .filter_map(|it| it.months.last())
+            .minmax_by_key(|row| row.month);
+        if let Some((early, late)) = lasts.into_option().filter(|(a, b)| a.month != b.month) {
+            let why = format!(
+                "this forecast ends in {}, but another goes on until {}",
+                date(early.month),
+                date(late.month)
+            );
+            return Err(Error::input(why)
+                .at_line(early.line as usize)
+                .help("give each workload a demand for the last month"));
+        }
+        let (mut today, mut taken) = (own, Vec::new());
+        for workload in workloads {
+            if let Some((name, demand)) = sheet
+                .by_workload
+                .iter()
+                .find(|(name, _)| *name == workload.name)
+            {
+                let whose = format!(" of `{name}`");
+                let found = factors(
+                    self.rows(demand, workload.load)?,
+                    (self.start, workload.load),
+                    &whose,
+                    warnings,
+                )?;
+                today -= workload.load;
+                taken.resize(found.len(), 0.0);
+                for (sum, factor) in taken.iter_mut().zip(&found) {
+                    *sum += factor * workload.load;
+                }
+                (workload.factors, workload.column) = (Some(found), Some(source(demand)));
+            }
+        }
+        let Some(total) = &sheet.total else {
+            return Ok(vec![1.0; taken.len()]);
+        };
+        let totals = factors(self.rows(total, own)?, (self.start, own), "", warnings)?;
+        if taken.is_empty() {
+            return Ok(totals);
+        }
+        let rest = Vec::from_iter(
+            totals
+                .iter()
+                .zip(taken)
+                .map(|(total, taken)| (total * own - taken) / today),
+        );
+        match rest.iter().position(|factor| *factor <= 0.0) {
+            Some(month) => Err(Error::input(format!(
+                "in {}, the total leaves nothing for the other workloads",
+                date(self.start + month as u32)
+            ))
+            .at_line(total.months[0].line as usize)
+            .help("give each workload a column of its own")),
+            None => Ok(rest),
         }
     }
-    let Some(&Row { line, load, .. }) = sheet.rows.first() else {
-        return Ok(vec![1.0; length]);
-    };
-    if sheet.has_multiples {
-        sheet.rows.iter_mut().for_each(|row| row.load *= own);
-        warnings.push(format!(
-            "the column `{}` was read as multiples of today's peak of {own:.1} req/s",
-            sheet.column
-        ));
-    } else if !sheet.has_unit && differs(load / own, MAX_FACTOR_WITHOUT_UNIT) {
-        warnings.push(format!("the column `{}` has no unit, and was read as req/s, although its {load} is far from today's {own:.1}", sheet.column));
-    }
-    let totals = factors(sheet.rows, (start, own), "", warnings)?;
-    if taken.is_empty() {
-        return Ok(totals);
-    }
-    let rest = Vec::from_iter(
-        totals
-            .iter()
-            .zip(taken)
-            .map(|(total, taken)| (total * own - taken) / today),
-    );
-    match rest.iter().position(|factor| *factor <= 0.0) {
-        Some(month) => Err(Error::input(format!(
-            "in {}, the total leaves nothing for the other workloads",
-            date(start + month as u32)
-        ))
-        .at_line(line)
-        .help("give each workload a column of its own")),
-        None => Ok(rest),
+
+    /// In requests per second, where the model has its `own`.
+    fn rows(self, demand: &Demand, own: f64) -> Result<Vec<Row>, Error> {
+        let mut rows = demand.months.clone();
+        let Some(unit) = demand.unit else {
+            rows.iter_mut().for_each(|row| row.load *= own);
+            return Ok(rows);
+        };
+        let Row { line, load, .. } = rows[0];
+        if unit.period_s.is_none()
+            && !self.is_confirmed
+            && differs(load / own, MAX_FACTOR_WITHOUT_UNIT)
+        {
+            let why = format!(
+                "the column `{}` has no unit, and its {load} is far from the model's {own:.1} req/s",
+                demand.column
+            );
+            let help = "add the unit to its heading, as in `peak req/min`; or name it with `--demand-column` if it is in req/s";
+            return Err(Error::input(why).at_line(line as usize).help(help));
+        }
+        Ok(rows)
     }
 }
 
@@ -314,7 +364,7 @@ fn factors(
             date(start)
         );
         return Err(Error::input(why)
-            .at_line(last.line)
+            .at_line(last.line as usize)
             .help("change its months, or give the month in which the plan begins as `--start`"));
     }
     if let Some(Row { line, load, .. }) = rows
@@ -325,7 +375,7 @@ fn factors(
             "a demand{whose} of {load} req/s differs from the model's {own:.1} by over {MAX_FACTOR} times"
         );
         return Err(Error::input(why)
-            .at_line(*line)
+            .at_line(*line as usize)
             .help("give the peak of each month in requests per second, and not its total"));
     }
     let missing = (start..last.month)
@@ -368,10 +418,10 @@ fn factors(
 fn number(month: Month) -> u32 {
     let text = month.to_string();
     let numbers = text.split('-').filter_map(|part| part.parse().ok());
-    let (year, month) = numbers
+    let (year, month): (u32, u32) = numbers
         .collect_tuple()
         .expect("a month is written as two numbers");
-    calendar::count(year, month)
+    12 * year + month - 1
 }
 
 fn date(number: u32) -> Month {

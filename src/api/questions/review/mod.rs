@@ -1,13 +1,6 @@
 //! A capacity review of a model.
 
-mod calendar;
-mod cell;
-mod column;
 mod demand;
-mod sheet;
-mod table;
-#[cfg(feature = "files")]
-mod workbook;
 
 use crate::measured::measurements;
 use crate::range::{self, CapacityRange};
@@ -30,9 +23,12 @@ request! {
         /// A month whose demand is multiplied, such as `2028-02=3x`.
         #[arg(value_name = "MONTH=FACTOR")]
         peak: Vec<String>,
-        /// Your own forecast: a CSV or `.xlsx` file with the peak requests per second of each month or quarter, in all or by workload.
+        /// Your own forecast: a CSV or `.xlsx` file with the peak requests per second, minute or hour of each month or quarter, in all or by workload.
         #[arg(value_name = "FILE")]
         demand: Option<PathBuf>,
+        /// The name of the workbook's sheet with the forecast, if several may be it.
+        #[arg(value_name = "SHEET")]
+        demand_sheet: Option<String>,
         /// The heading or the number of the forecast's column with the demand, if several may be it.
         #[arg(value_name = "COLUMN")]
         demand_column: Option<String>,

@@ -86,7 +86,12 @@ fn a_peak_is_rented_for_its_month() {
 fn a_forecast_gives_the_months_and_a_wrong_one_names_its_line() {
     let forecast = "Month;Peak req/s\nMar-90;16\nMay-90;34\nJun-90;22,5\n";
     let wrong = forecast.replace("34", "3400000");
-    let dir = folder(&[("m.yaml", SHOP), ("f.csv", forecast), ("wrong.csv", &wrong)]);
+    let dir = folder(&[
+        ("m.yaml", SHOP),
+        ("f.csv", forecast),
+        ("wrong.csv", &wrong),
+        ("bare.csv", "month,peak\n2090-03,960\n2090-04,1020"),
+    ]);
     let args = format!("review m.yaml --demand f.csv --effort 0.02 --format json {NO_RANKING}");
     let found: Value = serde_json::from_str(&stormglass(dir.path(), &args, 0).0).unwrap();
     assert_eq!(found["start"], "2090-03");
@@ -104,6 +109,8 @@ fn a_forecast_gives_the_months_and_a_wrong_one_names_its_line() {
         ("--start 2030-01 --peak 2030-02=1000x", "peak:"),
         ("--demand f.csv --demand-column rps", "`Peak req/s` (2)"),
         ("--demand-column 2", "--demand"),
+        ("--demand f.csv --demand-sheet a", "--demand-sheet"),
+        ("--demand bare.csv", "bare.csv:2"),
         ("--margin 20", "margin:"),
     ] {
         let (_, error) = stormglass(dir.path(), &format!("review m.yaml {args}"), 2);

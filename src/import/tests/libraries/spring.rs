@@ -122,9 +122,9 @@ fn properties_are_read_as_spring_reads_them() {
             "{text}"
         );
     }
-    let latin = [b"# Gr\xf6\xdfe\n", KEY.as_bytes(), b"=5\n"].concat();
+    let text = ["# Größe\n".as_bytes(), KEY.as_bytes(), b"=5\n"].concat();
     has(
-        &imported_bytes("application.properties", &latin),
+        &imported_bytes("application.properties", &text),
         &["attempts: 5"],
     );
     let routes = "spring.cloud.gateway.routes[0].uri=http://stock\nspring.cloud.gateway.routes[0].filters[0]=Retry=4\n";

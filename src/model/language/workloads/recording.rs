@@ -2,14 +2,15 @@
 
 use crate::language::columns::Column;
 use crate::language::defs::{Defs, parsed};
+use crate::language::measured::{self, Recording};
 use crate::language::quantity::PositiveNumber;
 use crate::language::reader::{Reader, Spanned, Value};
 use crate::language::shape::{record, words};
-use crate::series::{Decimal, Recording, TimestampKind, parse_start_time};
 use crate::syntax::tree::{Node, truncated};
 use crate::types::{RateProfile, RateSegment, Source};
 use clock::{Duration, Instant};
 use serde_json::Value as Json;
+use table::{Decimal, Period, TimestampKind};
 
 record! {
     /// Arrivals from a CSV file.
@@ -56,7 +57,7 @@ pub(crate) enum TraceUnit {
     /// Times, in a unit of so many nanoseconds.
     Times(f64),
     /// Numbers of arrivals in successive periods of so many seconds.
-    Counts(u64),
+    Counts(u32),
 }
 
 words! {
@@ -70,11 +71,11 @@ words! {
         "us" => Self::Times(1e3),
         /// Times in nanoseconds.
         "ns" => Self::Times(1.0),
-        /// Numbers of arrivals in successive seconds.
+        /// Numbers of arrivals; in successive seconds if the rows have no times.
         "per_second" => Self::Counts(1),
-        /// Numbers of arrivals in successive minutes.
+        /// The same in successive minutes.
         "per_minute" => Self::Counts(60),
-        /// Numbers of arrivals in successive hours.
+        /// The same in successive hours.
         "per_hour" => Self::Counts(3600),
     }
 }
@@ -92,8 +93,11 @@ pub(super) fn resolve_trace(trace: &TraceShape, cx: &mut Reader<'_>) -> Option<S
                 cx.problem(start.span, "`start` needs a column of times")
                     .help("numbers of arrivals begin with the first period");
             }
-            let values = column.read(cx, |cells| cells.counts())?;
-            Some(counts(&values, period, trace.scale.0))
+            let (periods, dates) = column.read(cx, |cells| cells.counts(period))?;
+            for column in dates {
+                cx.files.note_column(&trace.file, column);
+            }
+            Some(rates(&periods, trace.scale.0))
         }
     }
 }
@@ -114,7 +118,7 @@ fn times(
     // Numbers begin at 0 by default.
     let shifted = trace.start.is_some() && start != Some((0, None));
     let mut instants = Vec::new();
-    match column.read(cx, |cells| cells.times(unit, shifted))? {
+    match column.read(cx, |cells| measured::times(cells, unit, shifted))? {
         Recording::Numbers(values) => {
             for value in values {
                 instants.push(Instant::ZERO + Duration::from_nanos_f64(value * (unit / scale)));
@@ -156,7 +160,7 @@ fn read_start(
     unit: f64,
     cx: &mut Reader<'_>,
 ) -> Option<(i64, Option<TimestampKind>)> {
-    let moment = parse_start_time(&word.0, unit);
+    let moment = measured::start_time(&word.0, unit);
     if moment.is_none() {
         let message = format!("expected `first` or a time, found `{}`", truncated(&word.0));
         cx.problem(word.span, message)
@@ -165,20 +169,12 @@ fn read_start(
     moment
 }
 
-/// A rate for each period, and 0 after the last.
-fn counts(values: &[f64], period: u64, scale: f64) -> Source {
-    let mut profile: Vec<RateSegment> = Vec::new();
-    for index in 0..=values.len() {
-        let count = values.get(index).copied().unwrap_or(0.0);
-        let rate = count * scale / period as f64;
-        if profile.last().is_none_or(|last| last.rate != rate) {
-            let at = Duration::from_secs(period).saturating_mul(index as u64);
-            profile.push(RateSegment {
-                at: Instant::ZERO + at,
-                rate,
-                ramp: Duration::ZERO,
-            });
-        }
-    }
+fn rates(periods: &[Period], scale: f64) -> Source {
+    let mut profile = Vec::from_iter(periods.iter().map(|period| RateSegment {
+        at: Instant::from_nanos(period.start_ns),
+        rate: period.count * scale / period.length_s,
+        ramp: Duration::ZERO,
+    }));
+    profile.dedup_by_key(|segment| segment.rate);
     Source::Poisson(RateProfile(profile))
 }

@@ -114,67 +114,55 @@ fn ambiguous_and_invalid_numbers_are_refused() {
         (
             "1,5\n2,25\n",
             "column: 1",
-            "`1,5` in this file may be the number 1.5, or two columns",
+            "`1,5` may be the number 1.5, or two columns",
         ),
         (
             "a;b\nx;1.234\n",
             "column: b",
-            "line 2 of the file has `1.234` in this column: that may be 1.234 or 1234",
+            "line 2 of the file, `1.234` may be 1.234 or 1234",
         ),
         (
             "ms\n1.5\n\"2,25\"\n",
             "column: ms",
-            "line 2 of the file has `1.5` in this column, and line 3 `2,25`",
+            "line 3 of the file, `2,25` has another decimal sign than line 2",
         ),
         (
             "ms\r\n1\r\n\r\nx\r\n",
             "column: 1",
-            "line 4 of the file has no number in this column: `x`",
+            "line 4 of the file, `x` is no number",
         ),
         (
             "n/a\n1\n",
             "column: 1",
-            "line 1 of the file has no number in this column: `n/a`",
+            "line 1 of the file, `n/a` is no number",
         ),
         (
             "a,b\n1,\n2,3\n",
             "column: b",
-            "line 2 of the file has an empty cell",
+            "line 2 of the file, this column has an empty cell",
         ),
-        (
-            "a,b\n1,NaN\n",
-            "column: b",
-            "no number in this column: `NaN`",
-        ),
-        (
-            "a,b\n1,#DIV/0!\n",
-            "column: b",
-            "no number in this column: `#DIV/0!`",
-        ),
+        ("a,b\n1,NaN\n", "column: b", "`NaN` is no number"),
+        ("a,b\n1,#DIV/0!\n", "column: b", "`#DIV/0!` is no number"),
         (
             "a,b\n1,-5\n",
             "column: b",
-            "no duration of 0 or more in this column: `-5`",
+            "`-5` is no duration of 0 or more",
         ),
-        (
-            "a,b\n1,5 EUR\n",
-            "column: b",
-            "no number in this column: `5 EUR`",
-        ),
+        ("a,b\n1,5 EUR\n", "column: b", "`5 EUR` is no number"),
         (
             "a,b\nx,1\ny,2\nTotal,3\n",
             "column: b",
-            "line 4 of the file, its last, looks like a total",
+            "line 4 of the file, the last row looks like a total",
         ),
         (
             "a,b\nx,1\ny,2\nz,3\n,6\n",
             "column: b",
-            "line 5 of the file, its last, looks like a total",
+            "line 5 of the file, the last row looks like a total",
         ),
         (
             "a,b\nx,5\ny,7\n,12\n",
             "column: b",
-            "line 4 of the file, its last, looks like a total",
+            "line 4 of the file, the last row looks like a total",
         ),
     ]);
 }
@@ -185,12 +173,12 @@ fn ambiguous_and_invalid_columns_are_refused() {
         (
             "a,b\n1,5,2,25\n",
             "column: a",
-            "line 2 of the file has 4 cells, more than the 2 of its header",
+            "line 2 of the file, this row has more cells than the 2 of the header",
         ),
         (
             "a,b\n1,\"2\n3,4\n",
             "column: a",
-            "the quotation mark in line 2 is never closed",
+            "line 2 of the file, a quotation mark is never closed",
         ),
         (
             "ms,a,ms\n1,2,3\n",
@@ -200,7 +188,7 @@ fn ambiguous_and_invalid_columns_are_refused() {
         (
             "a,s\nx,s\ny,2\n",
             "column: s",
-            "line 2 of the file gives this column the unit `s`",
+            "line 2 of the file, the unit `s` differs",
         ),
         (
             "a,b (s)\nx,1\n",
@@ -215,12 +203,12 @@ fn ambiguous_and_invalid_columns_are_refused() {
         (
             "about 12.5\n3\n",
             "column: 1",
-            "line 1 of the file has no number in this column: `about 12.5`",
+            "line 1 of the file, `about 12.5` is no number",
         ),
         (
             "```csv\na\n1\n```\n",
             "column: a",
-            "line 1 of the file is a Markdown code fence",
+            "line 1 of the file, this is a Markdown code fence",
         ),
         ("a,b\n", "column: b", "the file has no rows"),
         ("", "column: b", "the file is empty"),
@@ -330,12 +318,12 @@ fn invalid_recordings() {
         (
             "at\n2026-03-01 12:00:00\n2026-03-01 12:00:01Z\n",
             "unit: s",
-            "has a different time format from the lines before",
+            "line 3 of the file, this time has a different format",
         ),
         (
             "at\n2026-10-25 02:59:59\n2026-10-25 02:00:00\n",
             "unit: s",
-            "times must be in ascending order, but line 3",
+            "line 3 of the file, times must be in ascending order",
         ),
         (
             "at\n7\n",
@@ -363,6 +351,22 @@ fn invalid_recordings() {
     }
 }
 
+/// 120 requests in the first five minutes, none in the next five, and then 30.
+#[test]
+fn recorded_counts_follow_their_dates() {
+    let file = "at,host,count\n2026-03-14 12:15,a,0\n2026-03-14 12:10,a,30\n2026-03-14 12:00,a,60\n2026-03-14 12:00,b,60\n";
+    let source = around_source("arrivals: {trace: {file: t.csv, column: count, unit: per_minute}}");
+    let loaded = read(&source, "m.yaml", &One(file), &[]).unwrap();
+    let Source::Poisson(profile) = &loaded.model.workloads[0].source else {
+        panic!("counts are a rate");
+    };
+    let rates = profile.0.iter().map(|it| (it.at.as_secs_f64(), it.rate));
+    assert_eq!(
+        Vec::from_iter(rates),
+        [(0.0, 0.4), (300.0, 0.0), (600.0, 0.1), (900.0, 0.0)]
+    );
+}
+
 proptest! {
     /// Any file is read or refused.
     #[test]
@@ -370,6 +374,8 @@ proptest! {
         for column in ["1", "a"] {
             let _ = durations(&file, &format!("column: {column}"));
             let _ = arrivals(&file, &format!("column: {column}, unit: s"));
+            let counts = format!("arrivals: {{trace: {{file: t.csv, column: {column}, unit: per_minute}}}}");
+            let _ = read(&around_source(&counts), "m.yaml", &One(&file), &[]);
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Finds a total in the last row, which spreadsheets often add.
 
-use super::error::ColumnError;
+use crate::{Error, Row};
 
 /// The last row, which may be a total of the others.
 #[derive(Default)]
@@ -17,18 +17,16 @@ pub(super) struct LastRow {
 
 impl LastRow {
     /// Replaces the last row; `sum` and `count` are those of the rows before it.
-    pub(super) fn keep(
-        &mut self,
-        line: u64,
-        number: f64,
-        sum: f64,
-        count: u64,
-        index: usize,
-        row: &csv::StringRecord,
-    ) {
-        self.line = line;
-        let others = row.iter().enumerate().filter(|(other, _)| *other != index);
-        let label = others.map(|(_, cell)| cell).find(|cell| !cell.is_empty());
+    pub(super) fn keep(&mut self, number: f64, sum: f64, count: u64, index: usize, row: &Row) {
+        self.line = row.line;
+        let others = row
+            .cells
+            .iter()
+            .enumerate()
+            .filter(|(other, _)| *other != index);
+        let label = others
+            .map(|(_, cell)| &**cell)
+            .find(|cell| !cell.is_empty());
         self.is_named = label.is_some_and(names_a_total);
         self.named += u64::from(self.is_named);
         let alone = self.labelled && label.is_none();
@@ -36,22 +34,17 @@ impl LastRow {
         self.labelled |= label.is_some();
     }
 
-    pub(super) fn check(&self) -> Result<(), ColumnError> {
+    pub(super) fn check(&self) -> Result<(), Error> {
         let is_total = self.is_sum || self.is_named && self.named == 1;
         if !is_total {
             return Ok(());
         }
-        Err(ColumnError::of_column(
-            format!(
-                "line {} of the file, its last, looks like a total of the others",
-                self.line
-            ),
-            "remove it from the file",
-        ))
+        let error = Error::new("the last row looks like a total of the others").at(self.line);
+        Err(error.help("remove it from the file"))
     }
 }
 
-fn names_a_total(label: &str) -> bool {
+pub(super) fn names_a_total(label: &str) -> bool {
     const TOTALS: [&str; 16] = [
         "total",
         "totals",

@@ -1,6 +1,6 @@
 //! A copy of a table that has only what a model reads. The rest of an access log is nobody's business.
 
-use super::rows::{NO_SEPARATOR, Sheet};
+use crate::rows::{NO_SEPARATOR, Rows};
 
 /// A column that a model has read.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -17,8 +17,7 @@ pub fn only_columns(text: &str, columns: &[UsedColumn]) -> String {
     let Some(&UsedColumn { separator, .. }) = columns.first() else {
         return String::new();
     };
-    let mut sheet = Sheet::new(text);
-    sheet.separator = separator;
+    let (mut rows, mut number) = (Rows::of_text(text, separator), 0);
     // Both say that a comma may be a decimal sign.
     let separator = if separator == NO_SEPARATOR {
         ';'
@@ -29,10 +28,9 @@ pub fn only_columns(text: &str, columns: &[UsedColumn]) -> String {
         .flexible(true)
         .delimiter(separator as u8)
         .from_writer(format!("sep={separator}\n").into_bytes());
-    let (mut rows, mut number) = (sheet.rows(), 0);
-    while let Ok(Some((_, row))) = rows.next() {
+    while let Ok(Some(row)) = rows.next() {
         number += 1;
-        let cells = row.iter().enumerate().map(|(index, cell)| {
+        let cells = row.cells.iter().enumerate().map(|(index, cell)| {
             let is_read = |it: &UsedColumn| it.index == index && number >= it.first;
             if columns.iter().any(is_read) {
                 cell

@@ -1,7 +1,8 @@
 //! The months of a forecast, as people write them. A month is a number here, which counts from January of the year 0.
 
-use super::cell::Cell;
+use super::layout::Cell;
 use crate::Error;
+use chrono::{Datelike, NaiveDate};
 use itertools::Itertools;
 use std::ops::RangeInclusive;
 
@@ -69,8 +70,8 @@ impl Date {
             None => text,
         };
         let (mut name, mut numbers, words) = (None, Vec::new(), words(&date.to_lowercase())?);
-        if let Some(quarter) = Self::quarter(&words) {
-            return Some(quarter).filter(|date| date.is_possible());
+        if let Some(date) = Self::quarter(&words).or_else(|| Self::week(&words)) {
+            return Some(date).filter(|date| date.is_possible());
         }
         for word in words {
             // Three digits follow a separator of thousands.
@@ -105,6 +106,17 @@ impl Date {
             year: in_full(year.parse().ok().filter(|year| *year >= FIRST_SHORT_YEAR)?),
             month: 3 * quarter - 2,
         })
+    }
+
+    /// `2027-W05` is in the month of its Thursday.
+    fn week(words: &[String]) -> Option<Self> {
+        let day =
+            NaiveDate::parse_from_str(&format!("{} 4", words.join(" ")), "%G w %V %u").ok()?;
+        Some(Self::full(day.year().try_into().ok()?, day.month()))
+    }
+
+    pub(super) fn lacks_year(self) -> bool {
+        matches!(self, Self::WithoutYear { .. })
     }
 
     /// How many months it stands for.
@@ -213,7 +225,7 @@ pub(super) fn year(text: &str) -> Option<u32> {
     digits.parse().ok().filter(|year| YEARS.contains(year))
 }
 
-pub(super) fn count(year: u32, month: u32) -> u32 {
+fn count(year: u32, month: u32) -> u32 {
     12 * year + month - 1
 }
 

@@ -1,0 +1,479 @@
+//! Recorded numbers of requests as a rate over time. They follow the dates beside them, or else the order of their rows.
+
+use super::total::names_a_total;
+use super::{Column, UsedColumn};
+use crate::date::{SECOND, clock, unix_seconds};
+use crate::error::quoted;
+use crate::named::SPREADSHEET_DAYS;
+use crate::unit::{is_in, words};
+use crate::{DayOrder, Decimal, Error, Row, Timestamp, TimestampKind, Unit};
+use itertools::Itertools;
+use std::collections::{BTreeMap, BTreeSet};
+
+const HOUR: i64 = 3600 * SECOND;
+/// The Unix times from 2001 to 2100, in seconds.
+const UNIX_TIMES: std::ops::Range<f64> = 1e9..4.1e9;
+/// A heading with one of these words is that of a count, also if its numbers have fractions.
+const COUNTS: &str = "count counts sum total increase requests hits anzahl";
+const OF_TIMES: &str = "time timestamp date datetime day hour minute second zeit datum";
+const WRITE: &str = "write the times as `2026-03-01T12:00:00Z`";
+
+/// A part of a recording with one rate.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct Period {
+    /// Since the start of the recording.
+    pub start_ns: u64,
+    /// The requests in `length_s`.
+    pub count: f64,
+    /// The seconds that the count is for.
+    pub length_s: f64,
+}
+
+/// Where a row has its time: in one column, or as a day in one and a time of that day in another.
+#[derive(Clone, Copy)]
+struct Dated {
+    index: usize,
+    time_of_day: Option<usize>,
+}
+
+impl Column<'_> {
+    /// The periods of the recording, of which the last has no requests, and the columns with their times. Rows without times
+    /// follow each other by `period_s`.
+    ///
+    /// # Errors
+    /// A number or a time is not valid, or can be read in several ways.
+    pub fn counts(&self, period_s: u32) -> Result<(Vec<Period>, Vec<UsedColumn>), Error> {
+        let (decimal, mut rows, mut counts) = (self.decimal_of_counts()?, Vec::new(), Vec::new());
+        let stated = Unit::of(self.heading());
+        let (mut unit, mut dated) = (stated, None);
+        self.each(None, |cell, row| {
+            let number = decimal
+                .read(cell)
+                .map(|(number, rest)| (number, Unit::with_other_words(rest)));
+            let number = number.filter(|(number, (_, others))| *number >= 0.0 && others.is_empty());
+            let (number, (own, _)) =
+                number.ok_or_else(|| Error::of_cell(cell, "number of 0 or more"))?;
+            if own.is_unclear
+                || own
+                    .period_s
+                    .is_some_and(|it| *unit.period_s.get_or_insert(it) != it)
+            {
+                return Err(Error::of_cell(cell, "number in the unit of its column"));
+            }
+            if !dated.get_or_insert_with(|| self.dated(row)).is_empty() {
+                rows.push(row.clone());
+            }
+            counts.push(number * own.factor * stated.factor);
+            Ok(number)
+        })?;
+        self.check_not_cumulative(&counts)?;
+        let (dated, period) = (dated.unwrap_or_default(), i64::from(period_s) * SECOND);
+        let times = match self.times(&dated, &rows)? {
+            Some(times) => times,
+            None if unit.period_s.is_some_and(|own| own != f64::from(period_s)) => {
+                return Err(Error::new(format!(
+                    "the column is in {unit}, which differs from the model's `unit`"
+                ))
+                .help("correct `unit`, or add a column with the time of each row"));
+            }
+            None => Vec::from_iter((0..counts.len() as i64).map(|row| row * period)),
+        };
+        let mut by_time = BTreeMap::<i64, f64>::new();
+        for (time, count) in times.iter().zip(&counts) {
+            *by_time.entry(*time).or_default() += count;
+        }
+        let interval = interval(by_time.keys()).unwrap_or(period);
+        if by_time.len() < times.len() {
+            self.check_repetitions(&rows, &times, interval)?;
+        }
+        let is_count = words(self.heading()).iter().any(|word| is_in(COUNTS, word));
+        if unit.period_s.is_none()
+            && !is_count
+            && interval != period
+            && counts.iter().any(|it| it.fract() != 0.0)
+        {
+            let seconds = interval as f64 / 1e9;
+            return Err(Error::new(format!(
+                "the column may have the requests in each {seconds} s, or their rate"
+            ))
+            .help("call it `count`, or add its unit to its name, as in `web (req/s)`"));
+        }
+        let columns = dated
+            .iter()
+            .flat_map(|it| [Some(it.index), it.time_of_day])
+            .flatten();
+        let used = columns.map(|index| UsedColumn {
+            index,
+            ..self.used()
+        });
+        Ok((periods(&by_time, interval, unit.period_s), used.collect()))
+    }
+
+    /// Under the heading `count`, numbers are whole, so the sign in `1,234` separates thousands.
+    fn decimal_of_counts(&self) -> Result<Decimal, Error> {
+        self.decimal().or_else(|error| {
+            let is_whole = Unit::of(self.heading()).period_s.is_none()
+                && words(self.heading()).iter().any(|it| it == "count");
+            let signs = self.cells(self.position.index).map(|(_, cell)| cell);
+            let signs = signs.filter(|cell| cell.contains(['.', ',']));
+            let open = signs.map(|cell| (Decimal::shown_by(&cell), cell.contains(',')));
+            match open.dedup().exactly_one() {
+                Ok((None, true)) if is_whole => Ok(Decimal::Point),
+                Ok((None, false)) if is_whole => Ok(Decimal::Comma),
+                _ => Err(error),
+            }
+        })
+    }
+
+    /// The columns that have a time in the first row.
+    fn dated(&self, first: &Row) -> Vec<Dated> {
+        let others = (0..first.cells.len()).filter(|at| *at != self.position.index);
+        let day = |at: usize| {
+            DayOrder::DayFirst
+                .day(first.cell(at))
+                .or(DayOrder::MonthFirst.day(first.cell(at)))
+        };
+        let is_clock =
+            |at: &usize| first.cell(*at).contains(':') && clock(first.cell(*at)).is_some();
+        let is_day = |at: usize| day(at).is_some_and(|(_, rest)| rest.is_empty());
+        // A day may have its hour in a column of that name.
+        let is_hour = |at: &usize| {
+            is_in(
+                "hour hr stunde heure hora",
+                &self.position.header.cell(*at).to_lowercase(),
+            )
+        };
+        let time_of_day = others
+            .clone()
+            .find(is_clock)
+            .or(others.clone().find(is_hour));
+        let time_of_day = time_of_day.filter(|at| day(*at).is_none() && others.clone().any(is_day));
+        let is_unix = |at: usize| {
+            let heading = self.position.header.cell(at).to_lowercase();
+            first
+                .cell(at)
+                .parse()
+                .is_ok_and(|it| UNIX_TIMES.contains(&unix_seconds(it)))
+                && !heading.contains("byte")
+        };
+        // A spreadsheet counts days, whose format may have been lost.
+        let is_of_spreadsheet = |at: usize| {
+            let is_named = words(self.position.header.cell(at))
+                .iter()
+                .any(|word| is_in(OF_TIMES, word));
+            is_named && spreadsheet_seconds(first.cell(at)).is_some()
+        };
+        let has_time = |at: &usize| {
+            let cell = first.cell(*at).trim_start_matches('[');
+            // A time in an unknown format must not pass for a label.
+            let looks_timed = cell.contains(':')
+                && cell.matches(|it: char| it.is_ascii_digit()).count() >= 8
+                && cell.contains(' ');
+            Some(*at) != time_of_day
+                && (day(*at).is_some()
+                    || is_clock(at)
+                    || is_unix(*at)
+                    || looks_timed
+                    || is_of_spreadsheet(*at))
+        };
+        let all = others.clone().filter(has_time).map(|index| Dated {
+            index,
+            time_of_day: time_of_day.filter(|_| is_day(index)),
+        });
+        all.collect()
+    }
+
+    /// The time of each row since the earliest; `None` unless a column has different times.
+    fn times(&self, dated: &[Dated], rows: &[Row]) -> Result<Option<Vec<i64>>, Error> {
+        let mut found = Vec::new();
+        for column in dated {
+            let times = times_of(*column, rows)?;
+            found.extend((!times.iter().all_equal()).then_some((column.index + 1, times)));
+        }
+        // The start and the end of each interval agree.
+        if !found.iter().map(|(_, times)| times).all_equal() {
+            let numbers = found.iter().map(|(number, _)| number).join(" and ");
+            return Err(
+                Error::new(format!("the columns {numbers} have different times"))
+                    .help("keep only the one with the time of each count"),
+            );
+        }
+        Ok(found.pop().map(|(_, times)| times))
+    }
+
+    fn check_not_cumulative(&self, counts: &[f64]) -> Result<(), Error> {
+        let rises = counts.len() > 2 && counts.is_sorted() && !counts.iter().all_equal();
+        if rises
+            && (self.heading().contains("_total")
+                || self.heading().to_lowercase().contains("cumul"))
+        {
+            return Err(Error::new(format!(
+                "the column {} is a counter that only rises",
+                quoted(self.heading())
+            ))
+            .help("export its increase in each interval"));
+        }
+        Ok(())
+    }
+
+    /// Rows with one time are added up, so none may have the requests of another.
+    fn check_repetitions(&self, rows: &[Row], times: &[i64], interval: i64) -> Result<(), Error> {
+        if let Some(total) = rows.iter().find(|row| row.filled().any(names_a_total)) {
+            let error = Error::new("this row looks like a total of others with the same time");
+            return Err(error
+                .at(total.line)
+                .help("keep either the totals or their parts"));
+        }
+        let header = &self.position.header;
+        // Without all its labels, a file cannot show what tells rows apart.
+        if header.width() == 0 || header.filled().count() < header.cells.len() {
+            return Ok(());
+        }
+        let labels = |row: &Row| {
+            let mut cells = row.cells.clone();
+            cells[self.position.index].clear();
+            cells
+        };
+        let mut seen = BTreeSet::new();
+        let repeated = Vec::from_iter(rows.iter().filter(|row| !seen.insert(labels(row))));
+        let has_single = times
+            .iter()
+            .sorted()
+            .dedup_with_count()
+            .any(|(count, _)| count == 1);
+        let steps_back = times
+            .iter()
+            .tuple_windows()
+            .positions(|(a, b)| a - b == HOUR - interval);
+        let set_back = steps_back
+            .exactly_one()
+            .ok()
+            .map(|before| &rows[before + 1]);
+        // Hosts without a name repeat each time, and not only some.
+        match repeated.first().copied().or(set_back.filter(|_| interval < HOUR)) {
+            Some(row) if has_single => Err(Error::new("this row repeats the time of an earlier one").at(row.line).help(
+                "if clocks were set back, export the times in UTC; if exports overlap, remove the line; else add a column that tells the rows apart",
+            )),
+            _ => Ok(()),
+        }
+    }
+}
+
+/// The times in a column, since its earliest.
+fn times_of(column: Dated, rows: &[Row]) -> Result<Vec<i64>, Error> {
+    let read = |order| {
+        let times = rows
+            .iter()
+            .map(|row| time(column, row, order).map_err(|error| error.at(row.line)));
+        let times: Vec<Timestamp> = times.try_collect()?;
+        if let Some(at) = times.iter().position(|it| it.kind != times[0].kind) {
+            let error = Error::new("this time has another format than the first one");
+            return Err(error.at(rows[at].line).help(WRITE));
+        }
+        // Times of the day cannot show that another day has begun.
+        let is_sorted = times.is_sorted_by_key(|it| it.ns) || times.is_sorted_by_key(|it| -it.ns);
+        let is_daily = times[0].kind == TimestampKind::Clock;
+        if is_daily
+            && !is_sorted
+            && times
+                .iter()
+                .tuple_windows()
+                .any(|(a, b)| (a.ns - b.ns).abs() > 12 * HOUR)
+        {
+            return Err(Error::new("the times of the day may go on past midnight").help(WRITE));
+        }
+        let earliest = times.iter().map(|it| it.ns).min().unwrap_or_default();
+        Ok(Vec::from_iter(
+            times.iter().map(|it| it.ns.saturating_sub(earliest)),
+        ))
+    };
+    let unclear = match DayOrder::of(rows.iter().map(|row| (row.line, row.cell(column.index)))) {
+        Ok(order) => return read(order),
+        Err(error) => error,
+    };
+    // Within one day the order is of no account. Of a recording without gaps, only the right one has none.
+    let both = [DayOrder::DayFirst, DayOrder::MonthFirst]
+        .map(read)
+        .into_iter()
+        .flatten();
+    let both = Vec::from_iter(both.dedup());
+    let is_steady = |times: &&Vec<i64>| {
+        times
+            .iter()
+            .sorted()
+            .dedup()
+            .tuple_windows()
+            .map(|(a, b)| b - a)
+            .all_equal()
+    };
+    let only = both
+        .iter()
+        .exactly_one()
+        .or_else(|_| both.iter().filter(is_steady).exactly_one());
+    only.cloned().map_err(|_| unclear)
+}
+
+/// The Unix time of a number of days in a spreadsheet, which counts them from 1900.
+fn spreadsheet_seconds(cell: &str) -> Option<f64> {
+    const EPOCH: f64 = 25_569.0;
+    let days: f64 = cell
+        .replace(',', ".")
+        .parse()
+        .ok()
+        .filter(|it| SPREADSHEET_DAYS.contains(it))?;
+    Some(((days - EPOCH) * 86_400.0).round())
+}
+
+fn time(column: Dated, row: &Row, order: DayOrder) -> Result<Timestamp, Error> {
+    let (cell, of_day) = (row.cell(column.index), row.cell(column.time_of_day));
+    let read = if let Some(unix) = cell
+        .parse()
+        .ok()
+        .map(unix_seconds)
+        .filter(|it| UNIX_TIMES.contains(it))
+        .or(spreadsheet_seconds(cell))
+    {
+        let (ns, kind) = (
+            (unix * 1e3).round() as i64 * 1_000_000,
+            TimestampKind::Zoned,
+        );
+        Ok(Timestamp { ns, kind })
+    } else if let Some((day, "")) = order.day(cell) {
+        let minutes = if of_day.contains(':') { "" } else { ":00" };
+        Timestamp::on(day, &format!("{of_day:0>2}{minutes}"))
+    } else if let Some((ns, _)) = clock(cell).filter(|it| it.1.is_empty() && cell.contains(':')) {
+        Ok(Timestamp {
+            ns,
+            kind: TimestampKind::Clock,
+        })
+    } else {
+        Timestamp::read(cell, order)
+            .unwrap_or_else(|| Err("other rows have one in this column".to_owned()))
+    };
+    read.map_err(|why| Error::new(format!("{} is no time: {why}", quoted(cell))).help(WRITE))
+}
+
+/// The shortest step between times if all steps are multiples of it, and else their median; `None` for one time.
+fn interval<'t>(times: impl Iterator<Item = &'t i64>) -> Option<i64> {
+    let steps = Vec::from_iter(times.tuple_windows().map(|(a, b)| b - a).sorted());
+    let shortest = *steps.first()?;
+    let is_regular = steps.iter().all(|step| step % shortest == 0);
+    Some(if is_regular {
+        shortest
+    } else {
+        steps[steps.len() / 2]
+    })
+}
+
+/// Each value lasts until the next time, unless an interval is missing between them. Values are counts, or rates in a unit of
+/// so many seconds.
+fn periods(by_time: &BTreeMap<i64, f64>, interval: i64, unit_s: Option<f64>) -> Vec<Period> {
+    let nexts = by_time.keys().skip(1).copied().map(Some).chain([None]);
+    let mut all = Vec::new();
+    for ((&start, &count), next) in by_time.iter().zip(nexts) {
+        let next = next.filter(|next| next - start < interval + interval / 2);
+        let length = next.map_or(interval, |next| next - start);
+        let length_s = unit_s.unwrap_or(length as f64 / 1e9);
+        let start_ns = start as u64;
+        all.push(Period {
+            start_ns,
+            count,
+            length_s,
+        });
+        if next.is_none() {
+            all.push(Period {
+                start_ns: start_ns + length as u64,
+                count: 0.0,
+                length_s,
+            });
+        }
+    }
+    all
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::{Column, Error, only_columns};
+
+    /// The start of each period in seconds, with its rate. The model says that the second column is per minute.
+    fn rates(text: &str) -> Result<Vec<(u64, f64)>, Error> {
+        let read = |text| {
+            let column = Column::find(text, "2", None, |_| String::new())?;
+            let (periods, mut used) = column.counts(60)?;
+            used.push(column.used());
+            let rates = periods
+                .iter()
+                .map(|it| (it.start_ns / 1_000_000_000, it.count / it.length_s));
+            Ok((Vec::from_iter(rates), used))
+        };
+        let (rates, used) = read(text)?;
+        let copy = only_columns(text, &used);
+        assert_eq!(read(&copy).unwrap().0, rates, "{copy}");
+        Ok(rates)
+    }
+
+    #[test]
+    fn counts_follow_their_dates() {
+        for text in [
+            "at,n\n2026-03-14 12:00,120\n2026-03-14 12:01,6",
+            "at,n\n2026-03-14 12:01,6\n2026-03-14 12:00,120",
+            "at,n,host\n2026-03-14 12:00,60,a\n2026-03-14 12:01,6,a\n2026-03-14 12:00,60,b",
+            "at,n\n12:00,60\n12:00,60\n12:01,2\n12:01,4",
+            "day;n;time\n14.03.2026;6;00:00\n13.03.2026;120;23:59",
+            "at,n\n03/04/2026 12:00,120\n03/04/2026 12:01,6",
+            "at,n,end\n1773489660000,6,2026-03-14T12:02:00Z\n1773489600000,120,2026-03-14T12:01:00Z",
+            "at,web (req/s),exported\n2026-03-14 12:00,2,2026-04-01\n2026-03-14 12:01,0.1,2026-04-01",
+            "time,n\n46095.500694,6\n46095.5,120",
+            "label,n\na,120\nb,6",
+        ] {
+            assert_eq!(
+                rates(text).unwrap(),
+                [(0, 2.0), (60, 0.1), (120, 0.0)],
+                "{text}"
+            );
+        }
+    }
+
+    #[test]
+    fn an_interval_is_that_of_the_dates_and_a_gap_has_no_requests() {
+        assert_eq!(
+            rates("at,count\n12:00:00,60\n12:05:00,30\n12:20:00,600").unwrap(),
+            [(0, 0.2), (300, 0.1), (600, 0.0), (1200, 2.0), (1500, 0.0)]
+        );
+        assert_eq!(
+            rates("at,rpm\n12:00:00,60\n12:00:15,30").unwrap(),
+            [(0, 1.0), (15, 0.5), (30, 0.0)]
+        );
+        assert_eq!(
+            rates("day,n,hour\n2026-03-14,3600,23\n2026-03-15,7200,0").unwrap(),
+            [(0, 1.0), (3600, 2.0), (7200, 0.0)]
+        );
+    }
+
+    #[test]
+    fn a_count_is_a_whole_number() {
+        assert_eq!(
+            rates("at,Count of records\n12:00,\"1,200\"").unwrap()[0],
+            (0, 20.0)
+        );
+        assert!(rates("at,web\n12:00,\"1,200\"").is_err());
+    }
+
+    #[test]
+    fn what_has_two_readings_is_refused() {
+        for text in [
+            "at,web\n12:00:00,1.5\n12:00:15,2.5",
+            "label,req/s\na,1\nb,2",
+            "at,n\n23:59,1\n00:00,2\n00:01,3",
+            "at,n\n03/04/2026 12:00,1\n03/04/2026 13:00,1\n03/05/2026 12:00,2",
+            "at,n,seen\n12:00,1,12:30\n12:01,2,12:45",
+            "at,n,host\n12:00,1,a\n12:00,1,total\n12:01,1,a\n12:01,1,total\n12:02,1,a",
+            "at,n\n01:30,1\n02:00,2\n02:30,3\n02:00,4\n02:30,5\n03:00,6",
+            "at,http_requests_total\n12:00,100\n12:01,160\n12:02,220",
+            "at,n\n2026-03-14 12:00,1\nlater,2",
+            "at,n\n14 Mrz 2026 12:00,1\n14 Mrz 2026 12:05,2",
+        ] {
+            assert!(rates(text).is_err(), "{text}");
+        }
+    }
+}

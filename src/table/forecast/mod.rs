@@ -1,0 +1,155 @@
+//! A forecast as spreadsheets save it: months down a column or along a row, and beside them the peak demand, in all or by
+//! workload. Where two sheets or columns may be meant, the user has to say.
+
+mod calendar;
+mod choice;
+mod layout;
+#[cfg(test)]
+mod tests;
+#[cfg(feature = "workbooks")]
+mod workbook;
+
+use crate::error::quoted;
+use crate::rows::{Rows, separator_of};
+use crate::{Decimal, Error, Unit, decode};
+use itertools::Itertools;
+use layout::{Cell, Grid, Layout};
+
+/// A forecast has a few lines, but its workbook may have further sheets.
+pub const MAX_BYTES: u64 = 5_000_000;
+const EXAMPLE: &str =
+    "write a line for each month with its peak in requests per second, such as `2027-03,650`";
+
+/// What the user has said of a forecast.
+#[derive(Clone, Copy, Default, Debug)]
+pub struct Wanted<'a> {
+    /// The name of a sheet.
+    pub sheet: Option<&'a str>,
+    /// The heading or the number of a column, or a part that the headings of several workloads share.
+    pub column: Option<&'a str>,
+    /// The first month, counted from January of the year 0.
+    pub start: Option<u32>,
+    /// The names of the workloads that have a rate.
+    pub workloads: &'a [&'a str],
+}
+
+/// What was read.
+#[derive(Debug, Default)]
+pub struct Forecast {
+    /// The name of the sheet, if the file is a workbook.
+    pub sheet: Option<String>,
+    /// The demand of all workloads together; `None` if there are only those `by_workload`.
+    pub total: Option<Demand>,
+    /// Each with the name of its workload.
+    pub by_workload: Vec<(String, Demand)>,
+    /// What was left out.
+    pub warnings: Vec<String>,
+}
+
+/// The demand in one column.
+#[derive(Clone, Debug)]
+pub struct Demand {
+    /// Its heading or its number.
+    pub column: String,
+    /// That of its numbers in the file; `None` for multiples of today's peak.
+    pub unit: Option<Unit>,
+    /// At least two, in their order.
+    pub months: Vec<Month>,
+}
+
+/// The peak of a month.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct Month {
+    /// The line of the file that has it.
+    pub line: u64,
+    /// Counted from January of the year 0.
+    pub month: u32,
+    /// In requests per second, or as a multiple of today's peak.
+    pub load: f64,
+}
+
+/// Reads a CSV file or a workbook.
+///
+/// # Errors
+/// It has no forecast, or can be read in several ways.
+pub fn read(bytes: &[u8], wanted: Wanted<'_>) -> Result<Forecast, Error> {
+    if bytes.len() as u64 > MAX_BYTES {
+        let error = Error::new(format!("a forecast may have at most {MAX_BYTES} bytes"));
+        return Err(error.help("save only the sheet with the months"));
+    }
+    #[cfg(feature = "workbooks")]
+    if bytes.starts_with(b"PK\x03\x04") || bytes.starts_with(b"\xd0\xcf\x11\xe0") {
+        return workbook::read(bytes, wanted);
+    }
+    if wanted.sheet.is_some() {
+        return Err(Error::new("only a workbook has sheets").help("leave out `--demand-sheet`"));
+    }
+    let text = decode(bytes).map_err(|why| Error::new(why.to_string()))?;
+    let separator = separator_of(&text);
+    let rows = Rows::of_text(&text, separator).all(Grid::MAX_CELLS + 1)?;
+    let cells = rows.into_iter().flat_map(|row| {
+        let line = row.line;
+        (1..)
+            .zip(row.cells)
+            .map(move |(column, text)| Cell { line, column, text })
+    });
+    let decimal = if separator == ';' {
+        Decimal::Comma
+    } else {
+        Decimal::Point
+    };
+    of_grid(&Grid::of(cells, decimal)?, wanted)
+}
+
+fn of_grid(grid: &Grid, wanted: Wanted<'_>) -> Result<Forecast, Error> {
+    let layout = Layout::of(grid)?;
+    let (mut forecast, columns) = (Forecast::default(), layout.columns());
+    let chosen = choice::choose(&columns, wanted)?;
+    let mut read = |column, counts: &dyn Fn(usize) -> bool| {
+        layout.demand(column, wanted, counts, &mut forecast.warnings)
+    };
+    for (name, column) in &chosen.parts {
+        forecast
+            .by_workload
+            .push(((*name).to_owned(), read(column, &|_| true)?));
+    }
+    let workload = |cell: &Cell| choice::workload(&cell.text, wanted.workloads);
+    let names = columns.iter().find(|it| {
+        wanted.workloads.len() > 1
+            && layout
+                .dated_rows()
+                .any(|row| workload(&it.cells[row]).is_some())
+    });
+    match (chosen.total, names) {
+        (None, _) => {}
+        (Some(total), None) => forecast.total = Some(read(total, &|_| true)?),
+        // Each row says to which workload it belongs.
+        (Some(demand), Some(names)) => {
+            let of_row = |row: usize| workload(&names.cells[row]);
+            let mut others = layout
+                .dated_rows()
+                .filter(|row| of_row(*row).is_none())
+                .peekable();
+            let has_total = others.peek().is_some();
+            if let Some(row) = others.find(|row| !choice::is_total(&names.cells[*row].text)) {
+                let help = format!(
+                    "name one of {}",
+                    wanted.workloads.iter().map(|it| quoted(it)).join(", ")
+                );
+                return Err(names.cells[row]
+                    .wrong("is no workload of the model")
+                    .help(help));
+            }
+            for name in layout.dated_rows().filter_map(of_row).unique() {
+                let own = read(demand, &|row| of_row(row) == Some(name))?;
+                forecast.by_workload.push((name.to_owned(), own));
+            }
+            if has_total && forecast.by_workload.len() < wanted.workloads.len() {
+                forecast.total = Some(read(demand, &|row| of_row(row).is_none())?);
+            }
+        }
+    }
+    forecast.warnings.extend(chosen.left_out);
+    forecast.warnings = forecast.warnings.into_iter().unique().collect();
+    Ok(forecast)
+}

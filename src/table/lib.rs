@@ -1,0 +1,24 @@
+//! An internal part of Stormglass, which reads every text file and table. What a file shows is used. What it leaves open is
+//! refused, with the line and what to do.
+//!
+//! `text` decodes bytes, and `rows` splits them. `number`, `date` and `unit` read one cell or heading. A [`Table`] has the columns
+//! that another program has named, a [`Column`] is one that a model names, and [`forecast`] finds its own.
+
+mod column;
+mod date;
+mod error;
+pub mod forecast;
+mod named;
+mod number;
+mod rows;
+mod text;
+mod unit;
+
+pub use column::{Column, Period, UsedColumn, only_columns};
+pub use date::{DayOrder, Timestamp, TimestampKind, unix_seconds};
+pub use error::Error;
+pub use named::Table;
+pub use number::{Decimal, split};
+pub use rows::Row;
+pub use text::{NotText, decode};
+pub use unit::{Unit, nanoseconds};
