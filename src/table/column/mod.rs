@@ -1,6 +1,7 @@
 //! A column that a model names, by its heading or its number.
 
 mod counts;
+mod dated;
 mod header;
 mod total;
 mod used;

@@ -1,6 +1,6 @@
 //! The months of a forecast, as people write them. A month is a number here, which counts from January of the year 0.
 
-use super::layout::Cell;
+use super::grid::Cell;
 use crate::Error;
 use chrono::{Datelike, NaiveDate};
 use itertools::Itertools;

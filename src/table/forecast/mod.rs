@@ -3,6 +3,8 @@
 
 mod calendar;
 mod choice;
+mod demand;
+mod grid;
 mod layout;
 #[cfg(test)]
 mod tests;
@@ -12,8 +14,9 @@ mod workbook;
 use crate::error::quoted;
 use crate::rows::{Rows, separator_of};
 use crate::{Decimal, Error, Unit, decode};
+use grid::{Cell, Grid};
 use itertools::Itertools;
-use layout::{Cell, Grid, Layout};
+use layout::Layout;
 
 /// A forecast has a few lines, but its workbook may have further sheets.
 pub const MAX_BYTES: u64 = 5_000_000;

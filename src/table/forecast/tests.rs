@@ -167,6 +167,7 @@ fn what_has_two_readings_is_refused() {
         "month,peak req/s\n2027-03,6 req/min\n2027-04,7 req/min",
         "In thousands\nmonth,peak req/s\n2027-03,6\n2027-04,7",
         "Fiscal year\nquarter,rps\nQ1 2027,6\nQ2 2027,7",
+        "2027-03,6\n2027-04 (low),6\n2027-04 (high),7",
         "month,region,rps\n2027-03,a,6\n2027-03,b,6\n2027-04,a,7",
         "month,orders,rps\n2027-03,10,#REF!\n2027-04,12,#REF!",
     ] {

@@ -1,6 +1,7 @@
 //! The one sheet of an Excel workbook that is the forecast, with its cells as Excel shows them.
 
-use super::layout::{Cell, Grid, Layout};
+use super::grid::{Cell, Grid};
+use super::layout::Layout;
 use super::{Forecast, Wanted, of_grid};
 use crate::error::quoted;
 use crate::unit::is_in;

@@ -1,0 +1,82 @@
+//! The cells of a forecast, from a CSV file or a sheet.
+
+use crate::error::quoted;
+use crate::{Decimal, Error, Unit, split};
+use itertools::Itertools;
+use std::collections::BTreeMap;
+
+#[derive(Clone, Default, Debug)]
+pub(super) struct Cell {
+    pub(super) line: u64,
+    /// The first is 1.
+    pub(super) column: u32,
+    pub(super) text: String,
+}
+
+impl Cell {
+    /// Its text without a sign for "about", and without a comment.
+    pub(super) fn figure(&self) -> &str {
+        let text = self.text.split(" #").next().unwrap_or_default();
+        text.trim_start_matches(['~', '≈'])
+            .trim_end_matches('*')
+            .trim()
+    }
+
+    /// A number with at most a unit, or a formula that should have given one.
+    pub(super) fn is_number(&self) -> bool {
+        let (number, rest) = split(self.figure());
+        let has_digit = number.contains(|sign: char| sign.is_ascii_digit());
+        let is_broken = self.text.starts_with('=')
+            || self.text.starts_with('#') && self.text.ends_with(['!', '?', 'A']);
+        is_broken
+            || has_digit
+                && !rest.contains(char::is_numeric)
+                && Unit::with_other_words(rest).1.is_empty()
+    }
+
+    /// An error that quotes it, and goes on to say what it is.
+    pub(super) fn wrong(&self, what: &str) -> Error {
+        Error::new(format!("{} {what}", quoted(&self.text))).at(self.line)
+    }
+}
+
+/// The cells of a sheet, without its empty rows and columns.
+pub(super) struct Grid {
+    pub(super) rows: Vec<Vec<Cell>>,
+    pub(super) columns: Vec<Vec<Cell>>,
+    /// The sign that goes with the file's separator, for numbers such as `1,050`.
+    pub(super) decimal: Decimal,
+}
+
+impl Grid {
+    pub(super) const MAX_CELLS: usize = 200_000;
+
+    pub(super) fn of(cells: impl Iterator<Item = Cell>, decimal: Decimal) -> Result<Self, Error> {
+        let filled = cells
+            .filter(|it| !it.text.is_empty())
+            .take(Self::MAX_CELLS + 1);
+        let mut texts = BTreeMap::from_iter(filled.map(|it| ((it.line, it.column), it.text)));
+        let lines = Vec::from_iter(texts.keys().map(|it| it.0).dedup());
+        let numbers = Vec::from_iter(texts.keys().map(|it| it.1).sorted().dedup());
+        if lines.len() * numbers.len() > Self::MAX_CELLS {
+            let error = Error::new(format!(
+                "a forecast may have at most {} cells",
+                Self::MAX_CELLS
+            ));
+            return Err(error.help("keep one line for each month"));
+        }
+        let rows = Vec::from_iter(lines.iter().map(|&line| {
+            Vec::from_iter(numbers.iter().map(|&column| {
+                let text = texts.remove(&(line, column)).unwrap_or_default();
+                Cell { line, column, text }
+            }))
+        }));
+        let columns =
+            (0..numbers.len()).map(|at| Vec::from_iter(rows.iter().map(|row| row[at].clone())));
+        Ok(Self {
+            columns: columns.collect(),
+            rows,
+            decimal,
+        })
+    }
+}
