@@ -1,19 +1,27 @@
 //! The resources of today's system after the loss that the plan is for.
+//!
+//! Each has one date: the first month in which it lacks the reserve. The plan has tested every month with the reserve, so
+//! its purchases give that date. Only what the plan buys nothing for is dated by extrapolation.
 
+use super::limit::Limit;
 use super::words::{self, resource, whole_percent};
 use crate::units::listed;
 use itertools::Itertools;
-use study::PurchasedUnit;
+use study::capacity::Resource;
 use study::review::{Case, Fill, Review};
+use study::{PlanTimeline, Purchase, PurchaseReason, PurchasedAmount, PurchasedUnit};
 
 /// A resource, and what a loss leaves of it.
 pub(super) struct Bottleneck<'a> {
     pub(super) fill: &'a Fill,
     /// Its utilization at today's peak.
     pub(super) busy: f64,
-    /// The load at which it is full, and the months until then.
+    /// The load at which it is full.
     pub(super) full_at: f64,
+    /// The months until it lacks the reserve.
     pub(super) months: Option<f64>,
+    /// Whether the plan's runs gave that date.
+    pub(super) is_tested: bool,
     /// Whether that date is when the nodes have no room for what their instances request.
     pub(super) lacks_room: bool,
 }
@@ -33,45 +41,144 @@ pub(super) fn is_mixed(record: &Review) -> bool {
     })
 }
 
-/// The first to run out comes first.
-pub(super) fn all(record: &Review) -> Vec<Bottleneck<'_>> {
-    let timeline = record.timeline.as_ref();
-    let purchases = timeline.iter().flat_map(|it| &it.purchases);
-    let more_nodes = purchases.filter(|it| {
-        it.amount
-            .as_ref()
-            .is_some_and(|it| it.unit == PurchasedUnit::Nodes)
+/// The timeline, if its months have dates.
+fn dated(record: &Review) -> Option<&PlanTimeline> {
+    record.timeline.as_ref().filter(|it| it.is_dated)
+}
+
+/// The purchases without which a month lacks the reserve, the earliest first.
+fn needed(timeline: &PlanTimeline) -> impl Iterator<Item = &Purchase> {
+    let all = timeline.purchases.iter();
+    all.filter(|it| it.reason != PurchaseReason::Ramp)
+}
+
+/// The first month in which the plan's runs found today's system to lack the reserve.
+fn first_shortage(timeline: &PlanTimeline) -> Option<f64> {
+    let missed = timeline.months.iter().position(|month| !month.holds);
+    let months = needed(timeline).map(|it| it.first).chain(missed);
+    months.min().map(|month| month as f64)
+}
+
+/// An extrapolated date, unless the plan's runs have shown the reserve in that month.
+fn extrapolated(timeline: &PlanTimeline, months: Option<f64>) -> Option<f64> {
+    let month = months?.ceil();
+    match first_shortage(timeline) {
+        Some(first) => Some(month.max(first)),
+        None => (month >= timeline.months.len() as f64).then_some(month),
+    }
+}
+
+/// The months until today's system lacks the reserve, given those until the demand alone exceeds its capacity.
+pub(super) fn months_of_reserve(record: &Review, exceeded: Option<f64>) -> Option<f64> {
+    let Some(timeline) = dated(record) else {
+        return exceeded;
+    };
+    first_shortage(timeline).or_else(|| {
+        // Only a steady growth gives a date beyond the plan.
+        let (exceeded, count) = (exceeded?, timeline.months.len() as f64);
+        extrapolated(timeline, Some(exceeded))?;
+        let growth = timeline.months.last()?.load / timeline.months[0].load;
+        let sooner = (count - 1.0) * (1.0 + timeline.margin).log(growth);
+        Some((exceeded - sooner).ceil().max(count))
+    })
+}
+
+fn adds_to(amount: &PurchasedAmount, fill: &Fill) -> bool {
+    let used = &fill.used;
+    match amount.unit {
+        PurchasedUnit::Nodes | PurchasedUnit::NodeCores => used.node.is_some(),
+        PurchasedUnit::Connections => {
+            let pool = used
+                .pool
+                .as_ref()
+                .filter(|_| used.resource == Resource::Connections);
+            pool.is_some_and(|pool| amount.name == format!("{}.{pool}", used.service))
+        }
+        _ => used.node.is_none() && amount.name == used.service,
+    }
+}
+
+impl Bottleneck<'_> {
+    /// Takes the month of its first purchase, or the first in which no plan was found because of it.
+    fn date_by(&mut self, timeline: &PlanTimeline) {
+        let bought = needed(timeline).find_map(|purchase| {
+            let amount = purchase
+                .amount
+                .as_ref()
+                .filter(|it| adds_to(it, self.fill))?;
+            Some((purchase.first, amount.unit))
+        });
+        let blocked = timeline.months.iter().position(|month| {
+            let used = month
+                .obstacle
+                .as_ref()
+                .and_then(|it| it.bottleneck.as_ref());
+            used.is_some_and(|used| {
+                study::is_short(used) && resource(used) == resource(&self.fill.used)
+            })
+        });
+        let tested = bought
+            .map(|(month, _)| month)
+            .into_iter()
+            .chain(blocked)
+            .min();
+        self.is_tested = tested.is_some();
+        self.lacks_room = bought.is_some_and(|(month, unit)| {
+            unit == PurchasedUnit::Nodes
+                && self.months.is_none_or(|full| (month as f64) < full.ceil())
+        });
+        self.months = tested
+            .map(|month| month as f64)
+            .or(extrapolated(timeline, self.months));
+    }
+}
+
+fn sort_by_date(all: &mut [Bottleneck<'_>]) {
+    all.sort_by_key(|it| {
+        it.months
+            .map_or(usize::MAX, |months| months.ceil() as usize)
     });
-    let more_nodes = more_nodes
-        .map(|it| it.first as f64)
-        .next()
-        .filter(|_| timeline.is_some_and(|it| it.is_dated));
+}
+
+/// The first to lack the reserve comes first.
+pub(super) fn all(record: &Review) -> Vec<Bottleneck<'_>> {
     let fills = record.headroom.iter().flat_map(|headroom| &headroom.fills);
     let mut all = Vec::from_iter(fills.enumerate().map(|(at, fill)| {
-        let after = timeline.and_then(|it| it.fills.get(at));
-        let months = after.map_or(fill.months, |after| after.months);
-        let no_room = more_nodes.filter(|first| {
-            fill.used.node.is_some() && months.is_none_or(|full| *first < full.ceil())
-        });
+        let after = record.timeline.as_ref().and_then(|it| it.fills.get(at));
         Bottleneck {
             fill,
             busy: words::busy_today(record, fill) / after.map_or(1.0, |after| after.left_today),
             full_at: after.map_or(fill.full_at, |after| after.full_at),
-            months: no_room.or(months),
-            lacks_room: no_room.is_some(),
+            months: after.map_or(fill.months, |after| after.months),
+            is_tested: false,
+            lacks_room: false,
         }
     }));
     if loss(record).is_some() {
         all.sort_by(|a, b| a.full_at.total_cmp(&b.full_at));
     }
+    let Some(timeline) = dated(record) else {
+        return all;
+    };
+    // Of those with the same date, the one that fills first in the mix of its month stays ahead.
     if is_mixed(record) {
-        all.sort_by(|a, b| {
-            a.months
-                .unwrap_or(f64::INFINITY)
-                .total_cmp(&b.months.unwrap_or(f64::INFINITY))
-        });
+        sort_by_date(&mut all);
+    }
+    all.iter_mut().for_each(|it| it.date_by(timeline));
+    sort_by_date(&mut all);
+    // Requests queue before a resource is full, so the capacity dates the first one better than its utilization does.
+    if let Some(first) = all.first_mut().filter(|first| !first.is_tested) {
+        let of_system = Limit::planned(record).and_then(|limit| limit.months);
+        first.months = of_system.or(first.months);
     }
     all
+}
+
+/// The name of what has the first bottleneck.
+pub(super) fn owner(record: &Review) -> Option<String> {
+    all(record)
+        .first()
+        .map(|first| resource(&first.fill.used).0)
 }
 
 /// `` `db` needs 147 % of its CPU ``, for each resource that a load in today's mix overfills in today's system.

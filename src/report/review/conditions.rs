@@ -1,49 +1,80 @@
-//! The conditions of a plan, which its decision slide states: the SLOs, the forecasts, the warnings, and what it gives up.
+//! The conditions of a plan, in words: the forecast of each workload, and what the plan gives up.
 
+use super::dates;
 use super::plan::Plan;
 use super::words::{self, load, times};
-use crate::units::{listed, objective_name, required, three_digits};
-use crate::words::{by_key, capital};
+use crate::units::{listed, three_digits};
+use crate::words::capital;
 use itertools::{Itertools, chain};
-use study::PurchasedUnit;
-use study::review::Review;
+use study::{PlannedWorkload, PurchasedUnit};
 
 /// The most workloads whose forecasts are named one by one.
 const NAMED_WORKLOADS: usize = 4;
 
-/// Workloads and queues with the same SLOs stand together.
-pub(super) fn slos(record: &Review) -> Option<String> {
-    let each = record.objectives.iter().map(|slo| {
-        let text = format!("{} {}", objective_name(&slo.objective), required(slo));
-        (words::subject(slo), text)
-    });
-    let by_subject = by_key(each).into_iter();
-    let groups = by_key(by_subject.map(|(subject, slos)| (slos.join(", "), subject)));
-    let groups = groups.into_iter().map(|(slos, subjects)| {
-        format!(
-            "{slos} for {}",
-            listed(subjects, NAMED_WORKLOADS, ", ").unwrap_or_default()
-        )
-    });
-    let kind = if record.has_objectives {
-        "SLOs"
-    } else {
-        "Default SLOs"
-    };
-    listed(groups, usize::MAX, "; ").map(|all| format!("{kind}: {all}."))
+/// `from 40 to 68.4 req/s`: the first load of a workload, and its highest or else its last.
+pub(super) fn course(loads: &[f64]) -> String {
+    let (first, last) = (loads[0], loads[loads.len() - 1]);
+    let highest = loads.iter().copied().fold(0.0, f64::max);
+    let end = if highest > first { highest } else { last };
+    if load(end) == load(first) {
+        return format!("at {}", load(first));
+    }
+    format!("from {} to {}", three_digits(first), load(end))
 }
 
-/// All but those of the study of resilience.
-pub(super) fn warnings(record: &Review) -> impl Iterator<Item = String> {
-    let of_risks = record
-        .timeline
-        .as_ref()
-        .map_or(&[][..], |it| &it.warnings_of_risks);
-    let own = record
-        .warnings
-        .iter()
-        .filter(|text| !of_risks.contains(text));
-    own.map(|text| format!("Warning: {text}."))
+/// The name and the demand of each workload, with where that comes from. Folders of older versions may have only the total.
+pub(super) fn forecasts(plan: &Plan<'_>) -> Vec<(String, String)> {
+    let total = PlannedWorkload {
+        name: "all workloads".to_owned(),
+        has_forecast: false,
+        column: None,
+        loads: plan
+            .timeline
+            .months
+            .iter()
+            .map(|month| month.load)
+            .collect(),
+    };
+    let all = match &plan.timeline.workloads[..] {
+        [] => &[total][..],
+        all => all,
+    };
+    let each = all.iter().map(|workload| {
+        let origin = chain([origin(plan, workload)], dates::peaks(plan.record)).join(", ");
+        let course = course(&workload.loads[plan.months()]);
+        (workload.name.clone(), format!("{course}: {origin}"))
+    });
+    each.collect()
+}
+
+fn origin(plan: &Plan<'_>, workload: &PlannedWorkload) -> String {
+    let timeline = &plan.timeline;
+    let rate_of = |name| dates::growth_rates(plan.record).find(|(own, _)| *own == name);
+    if let Some((_, rate)) = rate_of(Some(&*workload.name)).or(rate_of(None)) {
+        return format!("growth of {rate}");
+    }
+    let others = || {
+        timeline
+            .workloads
+            .iter()
+            .filter(|it| it.name != workload.name)
+    };
+    let others_have_own = others().any(|it| it.has_forecast);
+    let has_total = timeline.demand_total.is_some()
+        || !others_have_own
+        || others().all(|it| it.column.is_none()) && !workload.loads.iter().all_equal();
+    match dates::place(
+        timeline,
+        workload.column.as_ref().or(timeline.demand_total.as_ref()),
+    ) {
+        Some(place) if workload.has_forecast || others().count() == 0 => place,
+        Some(place) if has_total && others_have_own => {
+            format!("its share of what the other forecasts leave of {place}")
+        }
+        Some(place) if has_total => format!("its share of {place}"),
+        _ if timeline.is_dated => "today's peak, as it has no forecast".to_owned(),
+        _ => "today's peak and 50 % more, as it has no forecast".to_owned(),
+    }
 }
 
 /// How the demand is divided among several workloads.
@@ -56,16 +87,7 @@ pub(super) fn workloads(plan: &Plan<'_>) -> Option<String> {
         .workloads
         .iter()
         .partition(|it| it.has_forecast);
-    let course = |loads: &[f64]| {
-        let loads = &loads[plan.months()];
-        let (first, last) = (loads[0], loads[loads.len() - 1]);
-        let highest = loads.iter().copied().fold(0.0, f64::max);
-        let end = if highest > first { highest } else { last };
-        if load(end) == load(first) {
-            return format!("at {}", load(first));
-        }
-        format!("from {} to {}", three_digits(first), load(end))
-    };
+    let course = |loads: &[f64]| course(&loads[plan.months()]);
     let own = own
         .iter()
         .map(|it| format!("`{}` {}", it.name, course(&it.loads)));
@@ -154,14 +176,4 @@ pub(super) fn pinned(plan: &Plan<'_>) -> Option<String> {
     let each = pinned.into_iter().unique_by(|(name, _)| name.clone());
     let each = each.map(|(name, month)| format!("`{name}` ({})", plan.date(month)));
     listed(each, usize::MAX, ", ").map(|all| format!("The plan pins the autoscaler of {all}: its minimum is its maximum, so it no longer scales."))
-}
-
-/// What the terminal and the decision slide say of a plan, after its outcome.
-pub(super) fn of_plan(plan: &Plan<'_>) -> impl Iterator<Item = String> {
-    chain!(
-        workloads(plan),
-        risk_of_saving(plan),
-        pinned(plan),
-        spared(plan)
-    )
 }

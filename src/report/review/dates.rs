@@ -5,10 +5,13 @@ use crate::units::{listed, three_digits};
 use itertools::{Itertools, chain};
 use std::ops::Range;
 use study::review::{Level, LoadRow, Review};
+use study::{ForecastColumn, PlanTimeline};
 
 pub(super) const YEAR: usize = 12;
 /// No growth is steady for more months.
 const MAX_MONTHS: f64 = 60.0;
+/// The most columns of a forecast that one line names.
+const NAMED_COLUMNS: usize = 4;
 
 /// `Mar 2027`, or `month 14`.
 pub(super) fn month(record: &Review, month: usize) -> String {
@@ -46,6 +49,19 @@ pub(super) fn when(record: &Review, months: f64) -> String {
         ..=MAX_MONTHS => format!("in {}", month(record, months.ceil() as usize)),
         _ => "in over 5 years".to_owned(),
     }
+}
+
+/// What a bottleneck lacks on its date.
+pub(super) fn reserve(record: &Review) -> &'static str {
+    match &record.timeline {
+        Some(timeline) if timeline.margin > 0.0 => "the reserve",
+        _ => "capacity",
+    }
+}
+
+/// `the reserve runs out in Mar 2027`.
+pub(super) fn runs_out(record: &Review, months: f64) -> String {
+    format!("{} runs out {}", reserve(record), when(record, months))
 }
 
 /// The load of each month that is budgeted; `None` without a forecast.
@@ -88,7 +104,7 @@ pub(super) fn horizon(record: &Review) -> String {
 }
 
 /// The highest load that is planned for, and when it comes.
-fn busiest(record: &Review) -> Option<(f64, String)> {
+pub(super) fn busiest(record: &Review) -> Option<(f64, String)> {
     let Some(loads) = demand(record) else {
         return Some((record.loads.last()?.load?, horizon(record)));
     };
@@ -107,24 +123,15 @@ pub(super) fn forecast(record: &Review) -> Option<String> {
             )
         });
     };
-    let months = record
-        .timeline
-        .as_ref()
-        .into_iter()
-        .flat_map(|timeline| &timeline.months)
-        .enumerate();
-    let peaks = months.filter_map(|(at, planned)| {
-        Some(format!("{} in {}", times(planned.peak?), month(record, at)))
-    });
-    let growth = record.growth.as_ref().map(|growth| {
-        let mut each = growth.split(',').map(|rate| match rate.split_once('=') {
-            Some((name, rate)) => format!("{} for `{}`", rate.trim(), name.trim()),
-            None if growth.contains('=') => format!("{} for the others", rate.trim()),
+    let growth = record.growth.as_ref().map(|_| {
+        let mut each = growth_rates(record).map(|(name, rate)| match name {
+            Some(name) => format!("{rate} for `{name}`"),
+            None if growth_rates(record).count() > 1 => format!("{rate} for the others"),
             None => rate.to_owned(),
         });
         format!("growth of {}", each.join(", "))
     });
-    let basis = listed(chain!(source(record), growth, peaks), 3, ", ")
+    let basis = listed(chain!(source(record), growth, peaks(record)), 3, ", ")
         .unwrap_or("by the forecast".to_owned());
     let (first, last) = (three_digits(loads[0]), loads.len() - 1);
     Some(if highest > loads[0] {
@@ -146,16 +153,53 @@ pub(super) fn forecast(record: &Review) -> Option<String> {
     })
 }
 
-/// `column “peak” of demand.csv, Jan 2027 to Jun 2027`.
+/// Each growth rate as it was given, with its workload if it names one.
+pub(super) fn growth_rates(record: &Review) -> impl Iterator<Item = (Option<&str>, &str)> {
+    let parts = record.growth.iter().flat_map(|text| text.split(','));
+    parts.map(|part| match part.split_once('=') {
+        Some((name, rate)) => (Some(name.trim()), rate.trim()),
+        None => (None, part.trim()),
+    })
+}
+
+/// `1.8× in Nov 2027`, for each seasonal peak.
+pub(super) fn peaks(record: &Review) -> impl Iterator<Item = String> {
+    let months = record.timeline.iter().flat_map(|it| &it.months).enumerate();
+    months.filter_map(|(at, planned)| {
+        Some(format!("{} in {}", times(planned.peak?), month(record, at)))
+    })
+}
+
+/// `demand.xlsx, sheet “Plan”, column “peak” in req/s`, for some columns of the forecast. Folders of older versions have only
+/// the headings of all columns, which stand in if there are none.
+pub(super) fn place<'a>(
+    timeline: &PlanTimeline,
+    columns: impl IntoIterator<Item = &'a ForecastColumn>,
+) -> Option<String> {
+    let file = timeline.demand_file.as_ref()?.rsplit(['/', '\\']).next()?;
+    let sheet = timeline
+        .demand_sheet
+        .as_ref()
+        .map(|name| format!("sheet “{name}”"));
+    let each = columns
+        .into_iter()
+        .map(|it| format!("“{}” in {}", it.name, it.unit));
+    let headings = timeline
+        .demand_column
+        .as_ref()
+        .map(|all| format!("“{all}”"));
+    let columns = listed(each.unique(), NAMED_COLUMNS, ", ").or(headings);
+    let columns = columns.map(|all| format!("column {all}"));
+    Some(chain!([file.to_owned()], sheet, columns).join(", "))
+}
+
+/// All that was read of the forecast, and its months.
 pub(super) fn source(record: &Review) -> Option<String> {
     let timeline = record.timeline.as_ref()?;
-    let (column, file) = (
-        timeline.demand_column.as_ref()?,
-        timeline.demand_file.as_ref()?,
-    );
-    let file = file.rsplit(['/', '\\']).next()?;
+    let own = timeline.workloads.iter().flat_map(|it| &it.column);
+    let place = place(timeline, chain(own, &timeline.demand_total))?;
     Some(format!(
-        "column “{column}” of {file}, {}",
+        "{place}, {}",
         span(record, 0..timeline.months.len())
     ))
 }

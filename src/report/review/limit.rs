@@ -1,7 +1,7 @@
 //! The capacity of today's system under the conditions of the plan. Every title goes by this one.
 
-use super::dates;
 use super::words::{self, times};
+use super::{bottlenecks, dates};
 use crate::units::{only_if, seconds};
 use study::review::{Case, Review};
 
@@ -12,7 +12,7 @@ pub(super) struct Limit {
     pub(super) loss: Option<String>,
     /// Whether it is only the highest load that was tried.
     pub(super) is_open: bool,
-    /// The months until the demand exceeds it.
+    /// The months until the demand exceeds it. Of the planned one, those until the reserve is lacking.
     pub(super) months: Option<f64>,
 }
 
@@ -36,7 +36,7 @@ impl Limit {
             .plan
             .as_ref()
             .is_none_or(|plan| plan.survives.is_some());
-        Some(match words::main_loss(record).filter(|_| has_loss) {
+        let mut limit = match words::main_loss(record).filter(|_| has_loss) {
             Some((loss, lost)) => Self {
                 load: loss.capacity,
                 loss: Some(lost),
@@ -44,7 +44,9 @@ impl Limit {
                 months: loss.months,
             },
             None => all_up,
-        })
+        };
+        limit.months = bottlenecks::months_of_reserve(record, limit.months);
+        Some(limit)
     }
 
     pub(super) fn case(&self) -> &str {
@@ -60,10 +62,9 @@ impl Limit {
         )
     }
 
-    /// Whether the demand exceeds it before the forecast ends.
+    /// Whether the reserve is lacking before the forecast ends.
     pub(super) fn runs_out(&self, record: &Review) -> bool {
-        if let Some(loads) = dates::demand(record).filter(|_| super::bottlenecks::is_mixed(record))
-        {
+        if let Some(loads) = dates::demand(record).filter(|_| record.timeline.is_some()) {
             return self.months.is_some_and(|month| month < loads.len() as f64);
         }
         let loads =
@@ -71,19 +72,33 @@ impl Limit {
         !self.is_open && loads.iter().any(|rate| *rate > self.load)
     }
 
-    /// `with one zone lost, capacity runs out in Apr 2027`.
-    pub(super) fn lasts(&self, record: &Review) -> String {
+    /// `the reserve runs out in Apr 2027`.
+    pub(super) fn reach(&self, record: &Review) -> String {
         let factor = times(self.load / record.peak().and_then(|row| row.load).unwrap_or(self.load));
-        let reach = match (self.months, dates::demand(record)) {
+        match (self.months, dates::demand(record)) {
             (_, Some(loads)) if !self.runs_out(record) => format!(
-                "lasts at least to {}",
+                "capacity lasts at least to {}",
                 dates::month(record, loads.len() - 1)
             ),
-            (Some(left), _) => format!("runs out {}", dates::when(record, left)),
-            (None, _) => format!("is {}{factor} today's peak", only_if(self.is_open, "over ")),
-        };
-        let loss = self.loss.as_ref().map(|lost| format!("with {lost}, "));
-        format!("{}capacity {reach}", loss.unwrap_or_default())
+            (Some(left), _) => dates::runs_out(record, left),
+            (None, _) => format!(
+                "capacity is {}{factor} today's peak",
+                only_if(self.is_open, "over ")
+            ),
+        }
+    }
+
+    /// The same after the loss that it is for: `with one zone lost, the reserve runs out in Apr 2027`.
+    pub(super) fn lasts(&self, record: &Review) -> String {
+        // The plan dates the reserve after its own loss, also if that leaves today's system no capacity.
+        let planned = record.plan.as_ref().and_then(|plan| plan.survives);
+        let planned = planned.filter(|_| self.months.is_some() && self.runs_out(record));
+        let loss = self
+            .loss
+            .clone()
+            .or(planned.map(|loss| words::any_lost(loss.name())));
+        let loss = loss.map(|lost| format!("with {lost}, "));
+        loss.unwrap_or_default() + &self.reach(record)
     }
 }
 

@@ -26,7 +26,7 @@ use crate::media::{Error, File};
 use crate::sections::advice::{PATCH, patches};
 use crate::style::{Style, Tone};
 
-use crate::units::{joined, only_if, plural};
+use crate::units::{only_if, plural};
 use crate::words::capital;
 use itertools::{Itertools, chain};
 use plan::Plan;
@@ -50,6 +50,7 @@ pub fn review_html(record: &Review, about: &About) -> String {
         doc.title(&summary::title(record));
         doc.embed(first_screen::draw(record));
         findings::capacity(record, doc);
+        slides::demand::write_workloads(record, doc);
         recommendations::write(record, doc);
         findings::others(record, doc);
     });
@@ -82,14 +83,14 @@ fn document(record: &Review, findings: usize, steps: usize) -> Document {
             summary::capacity(record),
             plan.as_ref().and_then(summary::spend),
         ) {
+            let notes = only_if(
+                !tile.notes.is_empty(),
+                format!(" ({})", tile.notes.join("; ")),
+            );
             doc.item(
                 Tone::Plain,
                 4,
-                &format!(
-                    "{}: {}.",
-                    tile.name,
-                    joined(&[tile.value, tile.notes.join("; ")], " ")
-                ),
+                &format!("{}: {}{notes}.", tile.name, tile.value),
             );
         }
         doc.gap();

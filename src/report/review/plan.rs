@@ -151,10 +151,10 @@ impl<'a> Plan<'a> {
                 words::any_lost(loss.name())
             });
         let spared = Vec::from_iter(&self.timeline.spared);
-        let except = format!(
-            " (other than {})",
-            words::names_or_count(&spared, "unprotected service")
-        );
+        let except = match &spared[..] {
+            [one] => format!(" (except `{one}`)"),
+            all => format!(" (except {})", plural(all.len() as u64, "service")),
+        };
         let reserve = format!(
             " and a {} reserve",
             words::whole_percent(self.timeline.margin)
@@ -199,6 +199,11 @@ impl<'a> Plan<'a> {
         } else {
             format!("up to {}", words::load(self.ends.horizon.load))
         };
+        format!("{subject} meets the SLOs {reach}, {conditions}.")
+    }
+
+    /// Why a case that the plan covers missed the SLOs when the planned system was run again.
+    pub(super) fn second_test(&self) -> Option<String> {
         let covered = self
             .ends
             .survives
@@ -212,13 +217,20 @@ impl<'a> Plan<'a> {
             .iter()
             .flat_map(|month| &month.planned);
         let mut checked = chain(&self.ends.check, busiest).flat_map(|row| &row.cells);
-        let doubt = checked.find(|cell| is_covered(cell.case) && !cell.trial.holds);
-        let doubt =
-            doubt.map(|cell| format!(" A second test missed them: {}.", words::cause(&cell.trial)));
-        format!(
-            "{subject} meets the SLOs {reach}, {conditions}.{}",
-            doubt.unwrap_or_default()
-        )
+        let missed = checked.find(|cell| is_covered(cell.case) && !cell.trial.holds)?;
+        self.holds().then(|| {
+            format!(
+                "A second test of the plan missed the SLOs: {}.",
+                words::cause(&missed.trial)
+            )
+        })
+    }
+
+    /// Whether every month that is budgeted meets the SLOs.
+    pub(super) fn holds(&self) -> bool {
+        self.timeline.months[self.months()]
+            .iter()
+            .all(|month| month.holds)
     }
 
     /// The services that are never made smaller, in a sentence for each reason.
@@ -311,6 +323,8 @@ fn two_steps(record: &Review, ends: &review::Plan) -> PlanTimeline {
         is_dated: false,
         demand_file: None,
         demand_column: None,
+        demand_sheet: None,
+        demand_total: None,
         spared: only_if(
             record.survive.is_none(),
             Vec::from_iter(words::single_points_left(record).cloned()),

@@ -110,13 +110,9 @@ impl Plan<'_> {
         let fullest = each
             .max_by(|a, b| a.1.total_cmp(&b.1))
             .map(|(amount, share)| {
-                let loss = only_if(
-                    !self.timeline.spared.contains(&amount.name),
-                    words::planned_loss(self.record),
-                );
                 let pool = only_if(amount.unit == PurchasedUnit::Connections, "pool ");
                 format!(
-                    "{pool}`{}` would reach {}{loss}",
+                    "{pool}`{}` would reach {}",
                     amount.name,
                     words::whole_percent(share)
                 )

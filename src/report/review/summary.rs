@@ -15,8 +15,9 @@ use study::review::{Case, Concern, LoadRow, Review, ReviewOutcome};
 
 /// A large number, and what it means.
 pub(crate) struct Tile {
-    pub(crate) name: &'static str,
+    pub(crate) name: String,
     pub(crate) value: String,
+    /// The decision slide has room only for the first.
     pub(crate) notes: Vec<String>,
     pub(crate) tone: Tone,
 }
@@ -27,6 +28,17 @@ pub(crate) fn title(record: &Review) -> String {
 
 /// Whether the SLOs are met, for how long, and what the plan costs.
 pub(crate) fn headline(record: &Review) -> (Tone, String) {
+    verdict(record, false)
+}
+
+/// The headline of the decision slide. It leaves out the loss and the cost if the plan below it has them.
+pub(super) fn short_headline(record: &Review) -> String {
+    let has_plan =
+        Plan::advised(record).is_some_and(|plan| plan.holds() && !plan.steps().is_empty());
+    verdict(record, has_plan).1
+}
+
+fn verdict(record: &Review, is_short: bool) -> (Tone, String) {
     let at = record.peak().and_then(|row| row.load);
     let at = at.map_or(String::new(), |peak| format!(" at {}", load(peak)));
     let slos = format!("{}SLOs", only_if(!record.has_objectives, "default "));
@@ -63,7 +75,12 @@ pub(crate) fn headline(record: &Review) -> (Tone, String) {
         ),
         _ if let (Some(limit), None, None) = (Limit::planned(record), &range, &saving) => {
             let and = if limit.runs_out(record) { "but" } else { "and" };
-            format!("{slos} are met today, {and} {}", limit.lasts(record))
+            let lasts = if is_short {
+                limit.reach(record)
+            } else {
+                limit.lasts(record)
+            };
+            format!("{slos} are met today, {and} {lasts}")
         }
         _ => format!("{slos} are met today"),
     };
@@ -82,7 +99,7 @@ pub(crate) fn headline(record: &Review) -> (Tone, String) {
     };
     let text = match saving {
         Some(saving) => format!("{saving}; {state}"),
-        None => chain!(range, [state], purchases).join("; "),
+        None => chain!(range, [state], purchases.filter(|_| !is_short)).join("; "),
     };
     (tone, capital(&text))
 }
@@ -195,28 +212,39 @@ pub(super) fn expense(plan: &Plan<'_>) -> String {
 
 /// What the plan achieves, and what it leaves open.
 pub(super) fn conclusions(record: &Review) -> Vec<String> {
-    let plan = Plan::advised(record);
-    let outcome = plan
-        .as_ref()
-        .map(Plan::outcome)
-        .or(open_bottleneck(record.assumptions.as_ref()).map(|why| capital(&why) + "."));
-    let without_spend = plan
-        .as_ref()
-        .filter(|plan| plan.spend(plan.months()).is_none());
-    let risks = listed(
-        chain!(fails_without_faults(record), assumed(record)),
-        usize::MAX,
-        "; ",
-    );
+    let workloads = Plan::advised(record).and_then(|plan| conditions::workloads(&plan));
+    chain!(outcome(record), doubts(record), workloads, limits(record)).collect()
+}
+
+pub(super) fn outcome(record: &Review) -> Option<String> {
+    let outcome = Plan::advised(record).as_ref().map(Plan::outcome);
+    outcome.or(open_bottleneck(record.assumptions.as_ref()).map(|why| capital(&why) + "."))
+}
+
+/// What was found that could change the plan, besides the warnings of the record.
+pub(super) fn doubts(record: &Review) -> Vec<String> {
+    let risks = chain(fails_without_faults(record), assumed(record));
     chain!(
-        outcome,
-        plan.iter().flat_map(conditions::of_plan),
-        without_spend.and_then(costs::trend),
-        plan.as_ref().and_then(Plan::partitions),
-        limit::transition(record),
-        plan.iter().flat_map(Plan::not_sized),
-        risks.map(|risks| format!("Open risk: {risks}.")),
+        Plan::advised(record).and_then(|plan| plan.second_test()),
+        listed(risks, usize::MAX, "; ").map(|risks| format!("Open risk: {risks}.")),
         super::slides::capacity::default_limit(record)
+    )
+    .collect()
+}
+
+/// What the plan gives up or leaves out.
+pub(super) fn limits(record: &Review) -> Vec<String> {
+    let Some(plan) = &Plan::advised(record) else {
+        return Vec::from_iter(limit::transition(record));
+    };
+    chain!(
+        conditions::risk_of_saving(plan),
+        conditions::pinned(plan),
+        conditions::spared(plan),
+        costs::trend(plan).filter(|_| plan.spend(plan.months()).is_none()),
+        plan.partitions(),
+        limit::transition(record),
+        plan.not_sized()
     )
     .collect()
 }
@@ -294,9 +322,20 @@ pub(crate) fn tiles(record: &Review) -> Vec<Tile> {
     chain!(
         baseline(record),
         capacity(record),
-        plan.as_ref().and_then(spend)
+        plan.as_ref().and_then(|plan| spend(plan).or(demand(plan)))
     )
     .collect()
+}
+
+/// The highest load that the plan is for.
+fn demand(plan: &Plan<'_>) -> Option<Tile> {
+    let (highest, when) = dates::busiest(plan.record)?;
+    Some(Tile {
+        name: "Highest demand".to_owned(),
+        value: load(highest),
+        notes: vec![when],
+        tone: Tone::Plain,
+    })
 }
 
 /// `with one node or zone lost`: the losses of a row with which the SLOs hold, or do not.
@@ -322,14 +361,11 @@ fn baseline(record: &Review) -> Option<Tile> {
         Some(words::cause(&cell.trial))
     };
     Some(Tile {
-        name: "SLOs at today's peak",
+        name: row.load.map_or("SLOs today".to_owned(), |peak| {
+            format!("SLOs at today's {}", load(peak))
+        }),
         value: value.to_owned(),
-        notes: chain(
-            row.load
-                .map(|peak| format!("at {} with everything up", load(peak))),
-            detail,
-        )
-        .collect(),
+        notes: Vec::from_iter(detail),
         tone,
     })
 }
@@ -345,31 +381,21 @@ pub(super) fn capacity(record: &Review) -> Option<Tile> {
         ))
     });
     let (planned, all_up) = (Limit::planned(record), Limit::all_up(record));
-    let case = planned.as_ref().map(|limit| {
-        format!(
-            "with {}{}{}",
-            limit.case(),
-            only_if(bottlenecks::is_mixed(record), ", in today's mix"),
-            only_if(words::has_autoscalers(record), ", fully scaled out")
-        )
-    });
-    let date = planned.as_ref().and_then(|limit| limit.months).map(|left| {
-        let month = record
-            .timeline
-            .as_ref()
-            .and_then(|plan| plan.months.get(left as usize));
-        match month.and_then(|month| month.capacity_today) {
-            Some(then) => format!(
-                "{} it is {}, and exceeded",
-                dates::when(record, left),
-                load(then)
-            ),
-            None => format!("exceeded {}", dates::when(record, left)),
-        }
+    let case = planned
+        .as_ref()
+        .map(|limit| format!(" with {}", limit.case()));
+    let scaled = words::has_autoscalers(record).then(|| "fully scaled out".to_owned());
+    let months = planned.as_ref().and_then(|limit| limit.months);
+    let date = months.map(|left| dates::runs_out(record, left));
+    let then = months.and_then(|left| {
+        let month = record.timeline.as_ref()?.months.get(left as usize)?;
+        let name = dates::month(record, left as usize);
+        Some(format!("{} in {name}'s mix", load(month.capacity_today?)))
     });
     let first = bottlenecks::all(record).into_iter().next();
     let bottleneck = first
         .filter(|_| all_up.as_ref().is_some_and(|limit| !limit.is_open))
+        .filter(|first| !first.is_tested || first.months == months)
         .map(|first| resource(&first.fill.used))
         .map(|(owner, kind)| format!("limited by `{owner}` {kind}"));
     let higher = all_up.filter(|all_up| {
@@ -387,11 +413,13 @@ pub(super) fn capacity(record: &Review) -> Option<Tile> {
             only_if(is_lower && !limit.is_open, ", in other runs")
         )
     });
-    let date = listed(chain(date, bottleneck), 2, ", ");
+    let mix =
+        (bottlenecks::is_mixed(record) && then.is_none()).then(|| "in today's mix".to_owned());
+    let basis = listed(chain(mix, scaled), 2, ", ").filter(|_| planned.is_some());
     Some(Tile {
-        name: "Capacity today",
+        name: format!("Capacity today{}", case.unwrap_or_default()),
         value: planned.as_ref().map_or("none".to_owned(), Limit::text),
-        notes: chain!(case, date, higher, range).collect(),
+        notes: chain!(then, bottleneck, basis, date, higher, range).collect(),
         tone: if planned.is_none_or(|limit| limit.runs_out(record)) {
             Tone::Bad
         } else {
@@ -415,9 +443,9 @@ pub(super) fn spend(plan: &Plan<'_>) -> Option<Tile> {
             .map(|(sum, name)| format!("{} {name}", costs::digits(sum))),
     );
     parts.first()?;
-    let period = format!(
-        "for {}, against {} at today's rate",
-        dates::span(record, plan.months()),
+    let period = format!("over {}", plural(plan.months().len() as u64, "month"));
+    let today = format!(
+        "against {} at today's rate",
         costs::sum(record, spend.today)
     );
     Some(Tile {
@@ -425,10 +453,11 @@ pub(super) fn spend(plan: &Plan<'_>) -> Option<Tile> {
             "Lower spend"
         } else {
             "Added spend"
-        },
+        }
+        .to_owned(),
         value: costs::sum(record, spend.added().abs()),
         notes: chain(
-            [period],
+            [period, today],
             (parts.len() > 1 || spend.autoscaling != 0.0).then(|| parts.join(", ")),
         )
         .collect(),

@@ -68,6 +68,7 @@ mod replay;
 mod report;
 #[cfg(unix)]
 mod review;
+mod review_deck;
 mod review_workloads;
 mod scale;
 mod scenario_table;

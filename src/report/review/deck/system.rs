@@ -6,8 +6,8 @@ use crate::media::chart::slide::labels::Area;
 use crate::media::chart::slide::sheet::Pixel;
 use crate::media::chart::slide::theme::{SOFT, TEXT};
 use crate::media::html::layered::{Layout, Spacing, layout};
-use crate::review::words;
 use crate::review::words::utilization;
+use crate::review::{bottlenecks, words};
 use crate::style::Tone;
 use crate::units::{joined, plural};
 use itertools::{Itertools, chain};
@@ -133,7 +133,7 @@ fn shown(
     let busy = |node: usize| utilization(record, &nodes[node].name).unwrap_or(0.0);
     let mut order =
         Vec::from_iter((0..nodes.len()).sorted_by(|a, b| busy(*b).total_cmp(&busy(*a))));
-    order.sort_by_key(|node| Mark::of(record, &nodes[*node]));
+    order.sort_by_cached_key(|node| Mark::of(record, &nodes[*node]));
     let mut shown = BTreeSet::from_iter(workloads.iter().copied());
     for (rank, node) in order.into_iter().enumerate() {
         let mut more = shown.clone();
@@ -155,11 +155,7 @@ enum Mark {
 
 impl Mark {
     fn of(record: &Review, node: &Node) -> Self {
-        let first = record
-            .headroom
-            .as_ref()
-            .and_then(|headroom| headroom.fills.first());
-        let is_bottleneck = first.is_some_and(|fill| words::resource(&fill.used).0 == node.name);
+        let is_bottleneck = bottlenecks::owner(record).as_ref() == Some(&node.name);
         match node.kind {
             NodeKind::Service | NodeKind::Queue if is_bottleneck => Self::Bottleneck,
             NodeKind::Service if record.single_points_of_failure.contains(&node.name) => {

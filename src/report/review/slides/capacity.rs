@@ -72,18 +72,28 @@ pub(crate) fn utilization(record: &Review, most: usize) -> Option<Slide> {
         ])
     });
 
-    let numbers = ["utilization today", "full at", "when"].map(Column::number);
+    let numbers = [
+        "utilization today",
+        "full at",
+        &format!("{} runs out", dates::reserve(record)),
+    ]
+    .map(Column::number);
     let table = Content::table(
         chain(["service", "resource"].map(Column::text), numbers),
         rows,
     );
     let (owner, kind) = resource(&first.fill.used);
     let (loss, is_mixed) = (bottlenecks::loss(record), bottlenecks::is_mixed(record));
-    let when = match first.months {
-        Some(months) if is_mixed => dates::when(record, months),
-        _ => format!("at {}", load(first.full_at)),
+    let title = match first.months {
+        Some(months) => format!(
+            "The bottleneck is `{owner}` {kind}: {}",
+            dates::runs_out(record, months)
+        ),
+        None => format!(
+            "The bottleneck is `{owner}`, which runs out of {kind} at {}",
+            load(first.full_at)
+        ),
     };
-    let title = format!("The bottleneck is `{owner}`, which runs out of {kind} {when}");
     let about = format!(
         "today's system with {} · today's peak is {}{}",
         loss.map_or("everything up".to_owned(), words::any_lost),
@@ -96,20 +106,13 @@ pub(crate) fn utilization(record: &Review, most: usize) -> Option<Slide> {
     let limit = Limit::planned(record)
         .filter(|limit| limit.loss.is_some() == loss.is_some())
         .or(Limit::all_up(record));
-    let missed = limit.as_ref().and_then(|limit| limit.months);
-    let missed = missed.filter(|month| is_mixed && first.months.is_none_or(|full| *month < full));
-    let missed = missed.map(|month| {
-        format!(
-            "Requests queue before a resource is full, so the SLOs are already missed {}.",
-            dates::when(record, month)
-        )
-    });
     let limit = limit
         .filter(|limit| !limit.is_open && !is_mixed)
         .map(|limit| limit.load);
     let method = "Each row is the fullest resource of a service. Its utilization was measured at one load, and is extrapolated in \
         proportion to the load, with autoscalers at their maximum and without what its worst loss takes. Cells are yellow from 70 %, where queueing delay rises \
-        steeply, and red from 100 %.";
+        steeply, and red from 100 %. The date is the first month in which a resource lacks the reserve, so the plan buys for it then. \
+        If the plan buys nothing for it, the date is extrapolated.";
     let earlier = limit.filter(|limit| *limit < (1.0 - CAPACITY_ERROR_SHARE / 2.0) * first.full_at);
     let earlier = earlier.map(|limit| {
         format!(
@@ -131,7 +134,7 @@ pub(crate) fn utilization(record: &Review, most: usize) -> Option<Slide> {
     Some(
         Slide::new("headroom", title, about, table)
             .with_method(method)
-            .with_notes(chain!(earlier, missed, sooner, hidden)),
+            .with_notes(chain!(earlier, sooner, hidden)),
     )
 }
 
@@ -271,11 +274,7 @@ fn certainty(headroom: &Headroom) -> Option<String> {
 
 pub(super) fn system(record: &Review) -> Option<Slide> {
     record.system.nodes.first()?;
-    let first = record
-        .headroom
-        .as_ref()
-        .and_then(|headroom| headroom.fills.first());
-    let bottleneck = first.map(|fill| format!("the bottleneck is `{}`", resource(&fill.used).0));
+    let bottleneck = bottlenecks::owner(record).map(|name| format!("the bottleneck is `{name}`"));
     let mut cells = record.peak().into_iter().flat_map(|row| &row.cells);
     let survives = cells.any(|cell| cell.case == Case::Instance && cell.trial.holds);
     let none = survives.then(|| "no instance is a single point of failure".to_owned());
@@ -289,6 +288,8 @@ pub(super) fn system(record: &Review) -> Option<Slide> {
     } else {
         &findings
     });
-    let about = "who calls whom, with each service's utilization at today's peak and its instances";
-    Some(Slide::new("system", title, about, Content::System))
+    let about = "who calls whom, with each service's instances and its utilization at today's peak, with everything up";
+    let method = "An arrow leads from a caller to what it calls. The utilization of a service is that of its fullest resource. \
+        The bottleneck is the first to lack the reserve after the loss that the plan is for.";
+    Some(Slide::new("system", title, about, Content::System).with_method(method))
 }

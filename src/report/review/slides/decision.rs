@@ -1,12 +1,12 @@
 //! The slide for those who decide, the plan behind it, and the fixes beside the plan.
 
-use super::{Cell, Column, Content, Row, Slide};
+use super::{Cell, Column, Content, Row, Slide, basis};
 use crate::review::plan::Plan;
-use crate::review::{conditions, dates, deck, fixes, summary, words};
+use crate::review::{deck, fixes, summary, words};
 use crate::style::Tone;
 use crate::units::{only_if, plural};
 use crate::words::capital;
-use itertools::{Itertools, chain};
+use itertools::chain;
 use study::review::Review;
 
 /// The most months that the decision has room for.
@@ -38,34 +38,40 @@ fn table(plan: Option<&Plan<'_>>, months: usize, named: usize) -> Content {
 }
 
 fn decision(record: &Review, months: usize, named: usize) -> Slide {
-    let about = chain([summary::title(record)], dates::forecast(record)).join(" · ");
-    let table = table(Plan::advised(record).as_ref(), months, named);
-    let slide = Slide::new("decision", summary::headline(record).1, about, table);
+    let plan = Plan::advised(record);
+    let about = plan
+        .as_ref()
+        .map(|plan| format!("planned {}", plan.conditions()));
+    let table = table(plan.as_ref(), months, named);
+    let about = about.unwrap_or(summary::title(record));
     Slide {
         tiles: summary::tiles(record),
-        ..slide
+        ..Slide::new("decision", summary::short_headline(record), about, table)
     }
-    .with_notes(conditions::slos(record))
-    .with_notes(
-        [summary::conclusions(record).join(" ")]
-            .into_iter()
-            .filter(|text| !text.is_empty()),
-    )
     .with_method(METHOD)
 }
 
-/// With all months, for the report.
+/// With all months and all conclusions, for the report.
 pub(in crate::review) fn in_full(record: &Review) -> Slide {
+    let slos = basis::slos(record).map(|(topic, slos)| format!("{topic}: {slos}."));
     let next_year = Plan::advised(record).and_then(|plan| plan.next_year());
-    decision(record, usize::MAX, usize::MAX).with_notes(next_year)
+    decision(record, usize::MAX, usize::MAX).with_notes(chain!(
+        slos,
+        summary::conclusions(record),
+        next_year
+    ))
 }
 
-/// The decision on one page, and the whole plan. That has news only if the decision has no room for it.
+/// The decision on one page, what it rests on, and the whole plan. That has news only if the decision has no room for it.
 pub(super) fn slides(record: &Review) -> Vec<Slide> {
-    // The report has its warnings above the decision.
-    let decision = |record, rows, named| {
-        decision(record, rows, named).with_notes(conditions::warnings(record))
-    };
+    let count = basis::warnings(record).len() as u64;
+    let warnings = (count > 0).then(|| {
+        format!(
+            "{} could change the plan (next slide).",
+            plural(count, "warning")
+        )
+    });
+    let decision = |record, rows, named| decision(record, rows, named).with_notes(warnings.clone());
     let whole = decision(record, usize::MAX, usize::MAX);
     let is_whole = deck::fits(record, &whole);
     let abridged = (1..=DECISION_ROWS)
@@ -91,7 +97,7 @@ pub(super) fn slides(record: &Review) -> Vec<Slide> {
             .with_method(METHOD)
             .shown_if(!is_whole && plan.is_advised())
         });
-    chain(first, plan).collect()
+    chain!(first, [basis::slide(record)], plan).collect()
 }
 
 pub(super) fn changes(record: &Review) -> Option<Slide> {

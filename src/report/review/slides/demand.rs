@@ -1,16 +1,17 @@
-//! The demand against the capacity: that of today's system, and that which the plan gives.
+//! The demand by workload, and against the capacity: that of today's system, and that which the plan gives.
 
 use super::monthly::{Look, MonthlyChart, Series};
 use super::{Cell, Column, Content, Row, Slide};
 use crate::media::chart::plot::Color;
+use crate::media::document::Document;
 use crate::review::limit::{self, Limit};
 use crate::review::plan::Plan;
 use crate::review::words::{self, load, times};
-use crate::review::{bottlenecks, dates};
+use crate::review::{bottlenecks, conditions, dates, findings};
 use crate::style::Tone;
-use crate::units::only_if;
+use crate::units::{only_if, plural};
 use crate::words::capital;
-use itertools::chain;
+use itertools::{Itertools, chain};
 use study::review::Review;
 
 const METHOD: &str = "Capacity is the highest steady load that meets all SLOs. It was found by simulating each system at \
@@ -48,6 +49,7 @@ pub(crate) fn slide(record: &Review) -> Option<Slide> {
         .and(dates::forecast(record))
         .map(|text| capital(&text) + ".");
     let sooner = limit::lacks_instances(record).and_then(|_| limit::transition(record));
+    let sooner = sooner.or_else(|| before_autoscalers_act(record, limits.first()?));
     let notes = chain!(
         forecast,
         sooner,
@@ -59,6 +61,91 @@ pub(crate) fn slide(record: &Review) -> Option<Slide> {
             .with_method(METHOD)
             .shown_if(!limits.is_empty()),
     )
+}
+
+/// Why the reserve runs out while the demand is still below the capacity.
+fn before_autoscalers_act(record: &Review, limit: &Limit) -> Option<String> {
+    let timeline = record.timeline.as_ref()?;
+    let month = timeline.months.get(limit.months? as usize)?;
+    let is_below =
+        month.load * (1.0 + timeline.margin) < month.capacity_today.unwrap_or(limit.load);
+    (is_below && limit.loss.is_some() && words::has_autoscalers(record)).then(|| {
+        "The reserve counts only the instances that run before autoscalers react to a loss."
+            .to_owned()
+    })
+}
+
+/// A line for each of several workloads. The smallest share one if the colours do not suffice.
+pub(super) fn by_workload(record: &Review) -> Option<Slide> {
+    let count = dates::demand(record)?.len();
+    let workloads = &record.timeline.as_ref()?.workloads;
+    let each = workloads
+        .iter()
+        .map(|it| (format!("`{}`", it.name), it.loads[..count].to_vec()));
+    let mut all = Vec::from_iter(each.sorted_by(|a, b| highest(&b.1).total_cmp(&highest(&a.1))));
+    let rises = all.iter().map(|(_, loads)| highest(loads) / loads[0]);
+    let (least, most) = rises
+        .clone()
+        .minmax()
+        .into_option()
+        .filter(|_| all.len() > 1)?;
+    let title = match &all[rises.position_max_by(f64::total_cmp)?] {
+        _ if times(most) == times(1.0) => "No workload grows".to_owned(),
+        _ if times(most) == times(least) => {
+            format!("Every workload grows to {} its first month", times(most))
+        }
+        (name, loads) => format!(
+            "Demand grows fastest for {name}, {}",
+            conditions::course(loads)
+        ),
+    };
+    if all.len() > Color::OWN.len() {
+        let others = all.split_off(Color::OWN.len() - 1);
+        let sums = (0..count).map(|month| others.iter().map(|(_, loads)| loads[month]).sum());
+        all.push((
+            plural(others.len() as u64, "other workload"),
+            sums.collect(),
+        ));
+    }
+    let series = all
+        .into_iter()
+        .zip(Color::OWN)
+        .map(|((name, loads), color)| {
+            Series::new(
+                &format!("{name}, {}", conditions::course(&loads)),
+                Look::Line,
+                color,
+                loads,
+            )
+        });
+    let chart = MonthlyChart::new(record, "requests per second", series.collect());
+    let about = "the peak demand of each workload, without the reserve";
+    let method = "Each workload is held at its daily peak, and all peaks are taken to coincide.";
+    Some(
+        Slide::new(
+            "demand_by_workload",
+            title,
+            about,
+            Content::Monthly(chart.into()),
+        )
+        .with_method(method),
+    )
+}
+
+fn highest(loads: &[f64]) -> f64 {
+    loads.iter().copied().fold(0.0, f64::max)
+}
+
+/// Adds that chart to the report, and where each forecast comes from.
+pub(in crate::review) fn write_workloads(record: &Review, doc: &mut Document) {
+    if let Some(slide) = by_workload(record) {
+        slide.write(doc);
+    }
+    let forecasts = Plan::of(record)
+        .into_iter()
+        .flat_map(|plan| conditions::forecasts(&plan));
+    let lines = forecasts.map(|(name, text)| format!("demand of {name} {text}"));
+    findings::list(&Vec::from_iter(lines), doc);
 }
 
 fn by_month(record: &Review, loads: &[f64], limits: &[Limit]) -> MonthlyChart {
@@ -104,11 +191,20 @@ fn by_month(record: &Review, loads: &[f64], limits: &[Limit]) -> MonthlyChart {
             let name = format!("capacity, {}: {}", limit.case(), limit.text());
             Series::new(&name, Look::Level, color, vec![limit.load; loads.len()])
         });
+    let margin = record.timeline.as_ref().map(|it| it.margin);
+    let with_reserve = margin.filter(|margin| *margin > 0.0).map(|margin| {
+        let name = format!(
+            "peak demand with a {} reserve",
+            words::whole_percent(margin)
+        );
+        let each = loads.iter().map(|load| load * (1.0 + margin));
+        Series::new(&name, Look::Line, Color::Grey, each.collect())
+    });
     let demand = Series::new("peak demand", Look::Line, Color::Black, loads.to_vec());
     MonthlyChart::new(
         record,
         "requests per second",
-        chain!(staircase, by_mix, levels, [demand]).collect(),
+        chain!(staircase, by_mix, levels, with_reserve, [demand]).collect(),
     )
 }
 

@@ -1,5 +1,6 @@
 //! The slides of a review as plain data. The report, the pictures and the PowerPoint file all show these.
 
+mod basis;
 pub(super) mod capacity;
 pub(super) mod day;
 pub(super) mod decision;
@@ -41,6 +42,8 @@ fn main(record: &Review) -> Vec<Slide> {
         .filter_map(|rows| capacity::utilization(record, rows));
     let others = [
         demand::slide(record),
+        demand::by_workload(record),
+        capacity::system(record),
         objectives::losses(record),
         first_that_fits(record, utilization),
         Plan::advised(record).as_ref().and_then(spend::chart),
@@ -58,7 +61,6 @@ pub(crate) fn all(record: &Review) -> Vec<Slide> {
         decision::changes(record),
         capacity::curve(record, Unit::Milliseconds),
         capacity::curve(record, Unit::Ratio),
-        capacity::system(record),
         objectives::deployments(record),
         dependencies::slide(record),
         overload::slide(record),

@@ -132,9 +132,17 @@ fn the_deck_is_about_capacity_and_the_rest_is_only_pictures() {
     let names = |slides: Vec<slides::Slide>| Vec::from_iter(slides.iter().map(|slide| slide.name));
     assert_eq!(
         names(slides::of_deck(&SHOP)),
-        ["decision", "demand", "objectives", "headroom", "spend"]
+        [
+            "decision",
+            "basis",
+            "demand",
+            "system",
+            "objectives",
+            "headroom",
+            "spend"
+        ]
     );
-    assert_eq!(texts(&SHOP, is_title).len(), 5);
+    assert_eq!(texts(&SHOP, is_title).len(), 7);
     assert!(names(slides::all(&SHOP)).contains(&"overload"));
 }
 
@@ -159,7 +167,7 @@ fn numbers(xml: &str, name: &str) -> Vec<Vec<f64>> {
 fn the_charts_have_twelve_months_and_a_workbook_with_the_same_numbers() {
     let files = unzipped(bytes(&SHOP));
     let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
-    let [demand, spend] = [2, 5].map(|slide| {
+    let [demand, spend] = [3, 7].map(|slide| {
         let series = numbers(
             &text(&files[&format!("ppt/charts/chart{slide}.xml")]),
             "val",
@@ -216,7 +224,7 @@ fn a_long_table_continues_and_any_name_stays_text() {
             .replace("\u{7}\u{0}\u{FFFF}", "   ");
         assert!(cells.iter().any(|cell| cell.contains(&name)), "{name}");
     }
-    let pages = super::canvases(&record, &slides::of_deck(&record)[1]);
+    let pages = super::canvases(&record, &slides::of_deck(&record)[2]);
     assert!(pages.len() > 1);
     for page in pages {
         super::apart("plan", &page);

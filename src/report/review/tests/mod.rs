@@ -180,10 +180,13 @@ fn check_media(record: &Review, headroom: &Headroom) {
         }
     };
     if let Some(limit) = headroom.limit() {
-        shows(&load(limit), &["decision", "demand", "latency_load"]);
+        shows(&load(limit), &["demand", "latency_load"]);
     }
-    if let Some(left) = super::limit::Limit::planned(record).and_then(|limit| limit.months) {
-        shows(&dates::when(record, left), &["decision"]);
+    if let Some(limit) = super::limit::Limit::planned(record) {
+        shows(&load(limit.load), &["decision", "demand"]);
+        if let Some(left) = limit.months {
+            shows(&dates::when(record, left), &["headroom"]);
+        }
     }
     let (first, named) = (
         &headroom.fills[0],

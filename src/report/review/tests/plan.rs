@@ -1,9 +1,11 @@
 //! The sums, pages and files of timelines that are written by hand.
 
 use super::deck::SHOP;
+use crate::media::html::About;
 use crate::review::plan::{Plan, Spend};
-use crate::review::{TERMINAL_LINES, deck, plan_files, review_page, slides};
+use crate::review::{TERMINAL_LINES, deck, plan_files, review_html, review_page, slides};
 use crate::style::Style;
+use itertools::Itertools;
 use serde_json::{Value, json};
 use study::review::Review;
 
@@ -103,7 +105,7 @@ fn a_long_plan_keeps_its_decision_to_one_slide_and_one_screen_and_loses_no_cost(
     let purchases = Vec::from_iter((1..=120).map(|cost| (cost as usize / 4 * 2, None, cost)));
     let record = planned(&[9000; 61], &purchases);
     let slides = slides::of_deck(&record);
-    assert!(deck::fits(&record, &slides[0]) && slides[1].name == "plan");
+    assert!(deck::fits(&record, &slides[0]) && slides[2].name == "plan");
     let style = Style {
         color: false,
         width: 80,
@@ -163,4 +165,72 @@ fn the_decision_has_no_purchase_for_a_bottleneck_that_may_be_another() {
         }],
     });
     assert_eq!(shows_purchases(&record), [false; 2]);
+}
+
+/// The rows of the slide on what the decision rests on.
+fn basis(record: &Review) -> Vec<[String; 2]> {
+    let slides::Content::Table(table) = slides::of_deck(record).remove(1).content else {
+        panic!()
+    };
+    let rows = table.rows.iter();
+    rows.map(|row| [0, 1].map(|at| row.cells[at].text.clone()))
+        .collect()
+}
+
+#[test]
+fn all_media_name_the_sheet_the_column_and_the_unit_of_a_forecast() {
+    let mut stored = json!(planned(&[1234; 2], &[]));
+    stored["growth"] = Value::Null;
+    let timeline = &mut stored["timeline"];
+    timeline["demand_file"] = json!("finance/sales.xlsx");
+    timeline["demand_sheet"] = json!("Plan B");
+    timeline["demand_total"] = json!({"name": "Sum", "unit": "req/h"});
+    timeline["workloads"] = json!([
+        {"name": "buyers", "has_forecast": true, "column": {"name": "Orders", "unit": "req/min"}, "loads": [1, 2]},
+        {"name": "bots", "has_forecast": false, "loads": [5, 4]},
+    ]);
+    let record: Review = serde_json::from_value(stored.clone()).unwrap();
+    let row = |record: &Review, name: &str| {
+        let mut rows = basis(record).into_iter();
+        rows.find(|[topic, _]| topic.ends_with(name)).unwrap()[1].clone()
+    };
+    let page = review_page(&record, &Style::default());
+    let media = [
+        page.split_whitespace().join(" "),
+        review_html(&record, &About::default()),
+    ];
+    for (name, own, other) in [
+        ("buyers", "“Orders” in req/min", "Sum"),
+        ("bots", "“Sum” in req/h", "Orders"),
+    ] {
+        let row = row(&record, name);
+        assert!(!row.contains(other), "{row}");
+        for text in media.iter().chain([&row]) {
+            assert!(
+                text.contains("sales.xlsx, sheet “Plan B”") && text.contains(own),
+                "{text}"
+            );
+        }
+    }
+    stored["timeline"]["demand_total"] = Value::Null;
+    let row = row(&serde_json::from_value(stored).unwrap(), "bots");
+    assert!(
+        row.contains("no forecast") && !row.contains("sales"),
+        "{row}"
+    );
+}
+
+#[test]
+fn every_warning_is_listed_and_those_on_resilience_are_not_counted() {
+    let mut record = seasonal();
+    record.warnings = Vec::from_iter((0..30).map(|number| format!("Doubt {number}")));
+    record.timeline.as_mut().unwrap().warnings_of_risks = record.warnings[23..].to_vec();
+    assert!(slides::of_deck(&record)[0].notes[0].starts_with("23 warnings"));
+    let rows = basis(&record);
+    for warning in &record.warnings {
+        assert!(
+            rows.iter().any(|[_, text]| *text == format!("{warning}.")),
+            "{warning}"
+        );
+    }
 }

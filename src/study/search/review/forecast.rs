@@ -1,6 +1,8 @@
 //! The demand of each month, as a multiple of the model's peak.
 
 use super::{Growth, ReviewPlan};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
 
 /// The months ahead that a review looks, unless a forecast or a peak says otherwise.
 pub(super) const HORIZON_MONTHS: usize = 12;
@@ -38,7 +40,7 @@ pub struct WorkloadForecast {
 }
 
 /// A column of a forecast, or a row if its months run across.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct ForecastColumn {
     /// Its heading, or its number.
     pub name: String,

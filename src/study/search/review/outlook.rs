@@ -1,16 +1,34 @@
-//! What runs out in today's system, and when: after the loss that the plan is for, and with each month's own mix.
+//! The demand of each workload, and when it fills today's system: after the loss that the plan is for, and with each month's own mix.
 
 use super::after_loss::hardest;
 use super::headroom::is_same_resource;
 use super::mix::MonthLoad;
 use super::planner::Planner;
-use super::timeline::FillAfterLoss;
+use super::timeline::{FillAfterLoss, PlannedWorkload};
 use super::{Fill, Headroom, ReviewPlan};
 use crate::StudyError;
+use crate::search::rounded;
 use crate::search::size::{Demand, Survive};
 use itertools::Itertools;
 
 impl Planner<'_> {
+    /// All that have a rate.
+    pub(super) fn workloads(&self, plan: &ReviewPlan) -> Vec<PlannedWorkload> {
+        let each = self.setup.model.workloads.iter().filter_map(|workload| {
+            let mut forecasts = plan.forecast.workloads.iter();
+            let own = forecasts.find(|it| it.name == workload.name);
+            let today = own.map(|it| it.load).or(workload.source.rate())?;
+            let factors = plan.demand_of(own).into_iter();
+            Some(PlannedWorkload {
+                name: workload.name.clone(),
+                has_forecast: own.is_some_and(|it| it.growth.is_some() || it.factors.is_some()),
+                column: own.and_then(|it| it.column.clone()),
+                loads: factors.map(|factor| rounded(factor * today)).collect(),
+            })
+        });
+        each.collect()
+    }
+
     /// For each of today's `fills`.
     pub(super) fn fills_after_loss(
         &self,
@@ -33,7 +51,7 @@ impl Planner<'_> {
             FillAfterLoss {
                 full_at: left * fill.full_at,
                 left_today,
-                months: self.months_until_full(fill, left, plan),
+                months: self.months_until_full(fill, left / (1.0 + self.margin), plan),
             }
         });
         Ok(each.collect())

@@ -98,26 +98,15 @@ impl<'p> Planner<'p> {
             is_dated: plan.is_dated(),
             demand_file: plan.forecast.file.as_ref().map(|file| file.name.clone()),
             demand_column: plan.forecast.file.as_ref().map(|file| file.column.clone()),
+            demand_sheet: plan.forecast.file.as_ref().and_then(|it| it.sheet.clone()),
+            demand_total: plan.forecast.file.as_ref().and_then(|it| it.total.clone()),
             spared: spared
                 .map(|id| setup.model.services[*id].name.clone())
                 .collect(),
             months,
             purchases,
             savings: self.dated_savings(),
-            workloads: plan
-                .forecast
-                .workloads
-                .iter()
-                .map(|workload| PlannedWorkload {
-                    name: workload.name.clone(),
-                    has_forecast: workload.growth.is_some() || workload.factors.is_some(),
-                    loads: plan
-                        .demand_of(Some(workload))
-                        .iter()
-                        .map(|factor| rounded(factor * workload.load))
-                        .collect(),
-                })
-                .collect(),
+            workloads: self.workloads(plan),
             fills: self
                 .fills_after_loss(record.headroom.as_ref().map_or(&[], |it| &it.fills), plan)?,
             warnings_of_risks: Vec::new(),

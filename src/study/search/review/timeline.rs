@@ -2,7 +2,7 @@
 //!
 //! Months are counted from the review's `start`, which is month 0. Costs are per month, in the model's `currency`.
 
-use super::forecast::HORIZON_MONTHS;
+use super::forecast::{ForecastColumn, HORIZON_MONTHS};
 use super::{Case, LoadRow, Month, Review};
 use crate::record::keywords::keywords;
 use crate::search::advice::Advice;
@@ -22,6 +22,12 @@ pub struct PlanTimeline {
     /// The heading or the number of its column that was read.
     #[serde(default)]
     pub demand_column: Option<String>,
+    /// Its sheet, if it is a workbook.
+    #[serde(default)]
+    pub demand_sheet: Option<String>,
+    /// Its column with the total demand; null if only workloads have columns.
+    #[serde(default)]
+    pub demand_total: Option<ForecastColumn>,
     /// The services whose loss the plan does not cover. There are none with `--survive`.
     pub spared: Vec<String>,
     /// From the start to the horizon.
@@ -48,7 +54,7 @@ pub struct PlanTimeline {
     /// The last month of the budget in which something is given back, and the `capacity` that it would have without any saving.
     #[serde(default)]
     pub without_savings: Option<(usize, f64)>,
-    /// If any workload has a forecast of its own: all that have a rate.
+    /// All that have a rate.
     #[serde(default)]
     pub workloads: Vec<PlannedWorkload>,
     /// For each of the `fills` of the review's `headroom`: what the loss that the plan is for leaves of it.
@@ -66,6 +72,9 @@ pub struct PlannedWorkload {
     pub name: String,
     /// Whether it has a forecast of its own. The others share one, or stay as they are today.
     pub has_forecast: bool,
+    /// Where the file has its own forecast.
+    #[serde(default)]
+    pub column: Option<ForecastColumn>,
     /// Its requests per second, for each of the `months`.
     pub loads: Vec<f64>,
 }
@@ -77,7 +86,7 @@ pub struct FillAfterLoss {
     pub full_at: f64,
     /// The share of it that is left of the instances that run at today's peak.
     pub left_today: f64,
-    /// The months until the demand fills what is left.
+    /// The months until the demand and the reserve fill what is left.
     pub months: Option<f64>,
 }
 

@@ -48,8 +48,7 @@ fn shape(id: usize, shape: &Shape<'_>) -> Html {
         Shape::Text(Role::Footer, _, text) => filled(FOOTER_PLACE, text),
         Shape::Text(Role::Other, area, text) => text_box(id, *area, text),
         Shape::Table(rows, description) => table(id, rows, description),
-        // Only the call graph has arrows, and that is no slide of the deck.
-        Shape::Arrow(_) => html! {},
+        Shape::Arrow(points) => arrow(id, points),
         Shape::Chart {
             data: Some(_),
             area,
@@ -77,6 +76,29 @@ fn inherited(place: &Placeholder, id: usize, runs: Html) -> Html {
 /// A field needs a GUID, which may be any.
 pub(super) fn slide_number(number: usize) -> Html {
     html! { a:fld id="{00000000-0000-4000-8000-000000000001}" type="slidenum" { a:t { (number) } } }
+}
+
+/// A line through points, which count from the corner of the box around them.
+fn arrow(id: usize, points: &[Pixel]) -> Html {
+    let (xs, ys): (Vec<_>, Vec<_>) = points.iter().copied().unzip();
+    // A path without any height or width is not drawn.
+    let [across, down] = [xs, ys].map(|all| {
+        let least = all.iter().copied().fold(f64::INFINITY, f64::min);
+        (least, all.into_iter().fold(least + 1.0, f64::max))
+    });
+    let point = |(x, y): Pixel| html! { a:pt x=(emu(x - across.0)) y=(emu(y - down.0)) {} };
+    html! { p:sp {
+        p:nvSpPr { p:cNvPr id=(id) name={ "Arrow " (id) } {} p:cNvSpPr {} p:nvPr {} }
+        p:spPr {
+            a:xfrm { (position(Area::new(across, down))) }
+            a:custGeom { a:pathLst { a:path w=(emu(across.1 - across.0)) h=(emu(down.1 - down.0)) fill="none" {
+                a:moveTo { (point(points[0])) }
+                @for next in &points[1..] { a:lnTo { (point(*next)) } }
+            } } }
+            a:noFill {}
+            a:ln w=(emu(2.0)) { (solid(SOFT)) a:tailEnd type="triangle" {} }
+        }
+    } }
 }
 
 fn text_box(id: usize, area: Area, text: &Text) -> Html {
