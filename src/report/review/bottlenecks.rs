@@ -21,7 +21,7 @@ pub(super) struct Bottleneck<'a> {
     /// The months until it lacks the reserve.
     pub(super) months: Option<f64>,
     /// Whether the plan's runs gave that date.
-    pub(super) is_tested: bool,
+    is_tested: bool,
     /// Whether that date is when the nodes have no room for what their instances request.
     pub(super) lacks_room: bool,
 }
@@ -172,6 +172,14 @@ pub(super) fn all(record: &Review) -> Vec<Bottleneck<'_>> {
         first.months = of_system.or(first.months);
     }
     all
+}
+
+/// The first, unless an autoscaler can add so much to it that another one limits the capacity.
+pub(super) fn of_capacity(record: &Review) -> Option<Bottleneck<'_>> {
+    let mut all = all(record).into_iter();
+    let first = all.next()?;
+    let scales = words::today(record, &first.fill.used.service).is_some_and(|it| it.min.is_some());
+    (!scales || all.all(|other| other.full_at >= first.full_at)).then_some(first)
 }
 
 /// The name of what has the first bottleneck.

@@ -392,10 +392,10 @@ pub(super) fn capacity(record: &Review) -> Option<Tile> {
         let name = dates::month(record, left as usize);
         Some(format!("{} in {name}'s mix", load(month.capacity_today?)))
     });
-    let first = bottlenecks::all(record).into_iter().next();
+    let first = bottlenecks::of_capacity(record);
     let bottleneck = first
         .filter(|_| all_up.as_ref().is_some_and(|limit| !limit.is_open))
-        .filter(|first| !first.is_tested || first.months == months)
+        .filter(|first| first.months == months)
         .map(|first| resource(&first.fill.used))
         .map(|(owner, kind)| format!("limited by `{owner}` {kind}"));
     let higher = all_up.filter(|all_up| {

@@ -156,6 +156,19 @@ fn a_bottleneck_has_the_one_date_on_which_it_lacks_the_reserve() {
     }
 }
 
+/// `catalog` needs 65 × 1.03^15 = 101 a second in April 2028, and is full without the reserve only in 2029. Its capacity may be
+/// measured up to 5 % lower, which is two months.
+#[test]
+fn a_date_beyond_the_plan_counts_the_reserve_too() {
+    let found = review("", "--growth 3%/month --margin 30%");
+    let own = &dates(&found, "catalog")["catalog"];
+    assert!(own.len() >= 2 && own.iter().all_equal(), "{own:?}");
+    assert!(
+        ["Feb 2028", "Mar 2028", "Apr 2028"].contains(&&*own[0]),
+        "{own:?}"
+    );
+}
+
 /// `checkout` needs 8.5 × 1.3 = 11 a second in February. It is full only in April, and `catalog` never.
 #[test]
 fn a_changing_mix_has_one_date_too_and_a_line_for_each_workload() {

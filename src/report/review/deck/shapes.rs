@@ -14,7 +14,7 @@ use unicode_width::UnicodeWidthChar;
 /// The height of a line in relation to the size of its text, as in PowerPoint.
 pub(super) const LINE_SPACING: f64 = 1.2;
 /// Bold text is up to this much wider than it is measured.
-const BOLD: f64 = 1.15;
+const BOLD: f64 = 1.06;
 /// Text that does not fit is made smaller, down to this size: 9 pt.
 const MIN_SIZE: f64 = 15.0;
 

@@ -10,8 +10,8 @@ use std::io::Read;
 use std::sync::LazyLock;
 use study::review::Review;
 
-/// Two workers of 200 ms carry 10 requests a second. The load doubles from 6 in a year, so it is there after
-/// 12 × log2(10 / 6) = 8.8 months. The ninth, Aug 2031, is the first beyond it, and needs a third instance.
+/// Two workers of 200 ms carry 10 requests a second. The load doubles from 6 in a year, so with its reserve it is there
+/// after 12 × log2(10 / 6.3) = 7.999 months. The eighth, Jul 2031, is the first beyond it, and needs a third instance.
 pub(super) static SHOP: LazyLock<Review> = LazyLock::new(|| {
     let text = "run: {duration: 30s, warmup: 5s}
 currency: EUR
@@ -118,7 +118,7 @@ fn every_slide_has_notes_and_the_deck_a_title() {
 fn tables_have_dates_and_costs_are_not_rounded() {
     let rows = texts(&SHOP, |node| node.has_tag_name("tr")).join("\n");
     assert!(
-        rows.contains("|10 req/s|in Aug 2031") && rows.contains("+617 EUR"),
+        rows.contains("|10 req/s|in Jul 2031") && rows.contains("+617 EUR"),
         "{rows}"
     );
     assert_eq!(
