@@ -370,16 +370,19 @@ fn baseline(record: &Review) -> Option<Tile> {
     })
 }
 
+/// The range of the capacity, if the assumed values matter to it.
+pub(super) fn capacity_range(record: &Review) -> Option<String> {
+    let mut ranges = record.assumptions.iter().flat_map(|ranges| &ranges.figures);
+    let range = ranges.find(|range| range.matters)?;
+    Some(format!(
+        "{} to {} with other assumed values",
+        significant(range.low?, 3),
+        load(range.high?)
+    ))
+}
+
 pub(super) fn capacity(record: &Review) -> Option<Tile> {
     record.headroom.as_ref()?;
-    let mut ranges = record.assumptions.iter().flat_map(|ranges| &ranges.figures);
-    let range = ranges.find(|range| range.matters).and_then(|range| {
-        Some(format!(
-            "{} to {} with other assumed values",
-            significant(range.low?, 3),
-            load(range.high?)
-        ))
-    });
     let (planned, all_up) = (Limit::planned(record), Limit::all_up(record));
     let case = planned
         .as_ref()
@@ -419,7 +422,15 @@ pub(super) fn capacity(record: &Review) -> Option<Tile> {
     Some(Tile {
         name: format!("Capacity today{}", case.unwrap_or_default()),
         value: planned.as_ref().map_or("none".to_owned(), Limit::text),
-        notes: chain!(then, bottleneck, basis, date, higher, range).collect(),
+        notes: chain!(
+            then,
+            bottleneck,
+            basis,
+            date,
+            higher,
+            capacity_range(record)
+        )
+        .collect(),
         tone: if planned.is_none_or(|limit| limit.runs_out(record)) {
             Tone::Bad
         } else {

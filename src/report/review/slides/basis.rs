@@ -61,6 +61,7 @@ pub(super) fn slide(record: &Review) -> Slide {
     let all = chain!(
         rows("Warning", Tone::Warning, warnings(record)),
         inputs,
+        rows("Capacity", Tone::Heading, summary::capacity_range(record)),
         rows("Result", Tone::Heading, summary::outcome(record)),
         rows("Limits", Tone::Heading, limits),
         rows(

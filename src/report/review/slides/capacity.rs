@@ -113,7 +113,11 @@ pub(crate) fn utilization(record: &Review, most: usize) -> Option<Slide> {
         proportion to the load, with autoscalers at their maximum and without what its worst loss takes. Cells are yellow from 70 %, where queueing delay rises \
         steeply, and red from 100 %. The date is the first month in which a resource lacks the reserve, so the plan buys for it then. \
         If the plan buys nothing for it, the date is extrapolated.";
-    let earlier = limit.filter(|limit| *limit < (1.0 - CAPACITY_ERROR_SHARE / 2.0) * first.full_at);
+    let lowest = all
+        .iter()
+        .map(|it| it.full_at)
+        .fold(f64::INFINITY, f64::min);
+    let earlier = limit.filter(|limit| *limit < (1.0 - CAPACITY_ERROR_SHARE / 2.0) * lowest);
     let earlier = earlier.map(|limit| {
         format!(
             "Requests queue before a resource is full, so the SLOs are already missed above {}.",

@@ -198,7 +198,7 @@ fn by_month(record: &Review, loads: &[f64], limits: &[Limit]) -> MonthlyChart {
             words::whole_percent(margin)
         );
         let each = loads.iter().map(|load| load * (1.0 + margin));
-        Series::new(&name, Look::Line, Color::Grey, each.collect())
+        Series::new(&name, Look::Line, Color::Pink, each.collect())
     });
     let demand = Series::new("peak demand", Look::Line, Color::Black, loads.to_vec());
     MonthlyChart::new(
