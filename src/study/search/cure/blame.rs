@@ -72,10 +72,22 @@ pub(super) fn suspects(search: &mut Search<'_>) -> Result<Vec<Found>, StudyError
     });
     let class = |it: &Found| {
         let still_loses_work = it.outcome.loss >= MAX_GAP_LEFT;
-        (!it.holds(), is_bought(it), still_loses_work, !is_stated(it))
+        (
+            !it.holds(),
+            is_bought(it),
+            still_loses_work,
+            it.holds() && !is_stated(it),
+        )
     };
-    // Within a class, the incident depends most on the value that has to change least.
-    let size = |it: &Found| (it.change.steps[0].edit().reach, it.outcome.loss);
+    // Within a class, the one that comes closest is first. Of those that are enough, the incident depends most on the value
+    // that has to change least.
+    let size = |it: &Found| {
+        (
+            it.outcome.harm,
+            it.change.steps[0].edit().reach,
+            it.outcome.loss,
+        )
+    };
     all.sort_by(|a, b| {
         let by_size = size(a).partial_cmp(&size(b)).unwrap_or(Ordering::Equal);
         class(a).cmp(&class(b)).then(by_size)
