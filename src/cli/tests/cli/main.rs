@@ -69,6 +69,7 @@ mod report;
 #[cfg(unix)]
 mod review;
 mod review_deck;
+mod review_harms;
 mod review_workloads;
 mod scale;
 mod scenario_table;

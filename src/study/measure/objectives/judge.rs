@@ -69,10 +69,15 @@ impl Objectives {
         Self(all)
     }
 
-    /// Adds further implied objectives, which replace those of the same metrics.
+    /// Adds further implied objectives, which replace those of the same metrics. The limit of a harm also replaces a stated one.
     pub(crate) fn and(mut self, more: &[Objective], metrics: &Metrics) -> Self {
         for objective in more {
             if let Some(at) = metrics.position(objective.key()) {
+                let stated = self.0.iter_mut().find(|it| !it.is_implied && it.at == at);
+                if let Some(stated) = stated.filter(|_| objective.harm().is_some()) {
+                    stated.objective.target = objective.target;
+                    continue;
+                }
                 self.0.retain(|it| !it.is_implied || it.at != at);
                 self.0.push(Criterion::implied(objective.clone(), at));
             }

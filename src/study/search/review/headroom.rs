@@ -1,5 +1,6 @@
 //! How far the load can grow: the capacity, and the order in which resources fill.
 
+use super::harms::only_missed_harms;
 use super::setup::Setup;
 use super::{Case, Fill, Headroom, LoadRow, ReviewPlan};
 use crate::StudyError;
@@ -60,7 +61,7 @@ pub(super) fn headroom(
             within: WITHIN,
             points: POINTS,
         },
-        bench: bench.without_file(),
+        bench: setup.allowing_harm(false).without_file(),
         is_steady: true,
         held: None,
         derived: None,
@@ -177,7 +178,8 @@ pub(super) fn limit(found: &Capacity) -> Option<f64> {
 fn missed_below(capacity: &Capacity, rows: &[LoadRow], model: &Model) -> Option<String> {
     let missed = rows
         .iter()
-        .find(|row| row.cells[0].trial.verdict == Verdict::Missed)?;
+        .find(|row| row.cells[0].trial.verdict == Verdict::Missed)
+        .filter(|row| only_missed_harms(&row.cells[0].trial).is_empty())?;
     let [load, met] = [missed.load?, capacity.cases[0].low?].map(|load| significant(load, 3));
     let names = scaling(model).join("`, `");
     let why = if missed.cells[0].trial.longer_s.is_some() || names.is_empty() {
@@ -205,8 +207,8 @@ pub(super) fn contradiction(
     Case::AllUp => (headroom.limit().filter(|_| !headroom.is_open())?, "everything up".to_owned()),
     case => (headroom.after_loss.iter().find(|loss| loss.case == case)?.capacity, format!("one {} lost", case.name())),
   };
-  // Autoscalers that are below their maximum explain a miss.
-  let is_explained = !cell.trial.holds && scaling(model).next().is_some();
+  // Autoscalers that are below their maximum explain a miss, and so does a harm that the capacity allows.
+  let is_explained = !cell.trial.holds && scaling(model).next().is_some() || !only_missed_harms(&cell.trial).is_empty();
   let verdict = if cell.trial.holds { "meet" } else { "miss" };
   let [rate, limit] = [load?, capacity].map(|rate| significant(rate, 3));
   (cell.trial.holds != (load? <= capacity) && !is_explained).then(|| format!("with {case}, {rate} req/s {verdict} the SLOs, but other runs gave a capacity of {limit} req/s; a higher `--effort` may settle that"))

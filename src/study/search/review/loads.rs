@@ -147,7 +147,11 @@ fn row_of(
         } else {
             (Rigor::Thorough, USUAL_REPLICATIONS)
         };
-        let mut tester = setup.tester(&[], survive, replications);
+        let bench = match survive {
+            Some(_) => setup.for_verdicts_after_loss(),
+            None => setup.bench.clone(),
+        };
+        let mut tester = setup.tester(bench.with(&setup.steady), survive, replications);
         if survives_more && survive != setup.survive {
             tester.max_losses = 1;
         }
@@ -159,6 +163,12 @@ fn row_of(
         }
         survives_more = survive.is_some() && tested.trial.holds;
         cells.insert(0, Cell::of(case, tested));
+    }
+    // The case with everything up comes first, so that its harm is not put down to a loss.
+    for cell in cells.iter().filter(|cell| cell.case != Case::Deployment) {
+        if setup.examine_harm(&cell.trial, &model)? && cell.case != Case::AllUp {
+            return row_of(setup, (level, factor), changes, is_wanted);
+        }
     }
     let load = setup.peak.map(|peak| significant(factor * peak, 4));
     Ok(LoadRow { level, load, cells })

@@ -14,6 +14,7 @@ pub(crate) mod forecast;
 mod gaps;
 mod gauges;
 pub(crate) mod growth;
+mod harms;
 mod headroom;
 mod loads;
 mod mix;
@@ -147,6 +148,7 @@ pub fn review(
         record.outcome = outcome(&record);
     }
     record.lacks = gaps::lacks(loaded, &record, plan);
+    record.warnings.extend(setup.harms.sentences());
     record
         .warnings
         .extend(setup.bench.baseline.notes(&setup.model));

@@ -4,6 +4,7 @@
 //! month inherits the purchases of the months in which no workload is higher.
 
 use super::after_loss::expected_capacity;
+use super::harms::only_missed_harms;
 use super::mix::{MonthLoad, merged};
 use super::proposal::Proposal;
 use super::ramp::Rise;
@@ -216,14 +217,26 @@ impl<'a> Planner<'a> {
 
     /// Tests the instances that run at a demand, under that demand and the reserve.
     pub(super) fn tester(&self, load: MonthLoad<'a>, changes: &[Set]) -> Tester<'a> {
+        self.tester_for(self.loss, load, changes)
+    }
+
+    /// The same after another kind of loss than that of the plan.
+    pub(super) fn tester_for(
+        &self,
+        loss: Option<Survive>,
+        load: MonthLoad<'a>,
+        changes: &[Set],
+    ) -> Tester<'a> {
         let MonthLoad { setup, factor } = load;
         let sets = [
+            &setup.steady,
             changes,
             &setup.timed(factor),
             &setup.load(factor * (1.0 + self.margin)),
         ]
         .concat();
-        let mut tester = setup.tester(&sets, self.loss, MAX_REPLICATIONS);
+        let bench = setup.allowing_harm(loss.is_some()).with(&sets);
+        let mut tester = setup.tester(bench, loss, MAX_REPLICATIONS);
         tester.spared.clone_from(&self.spared);
         tester.settle = Some(Arc::new(move |model| setup.settled(model, factor)));
         tester
@@ -267,6 +280,17 @@ impl<'a> Planner<'a> {
                 None => search.ascend_without_moves()?,
                 found => found,
             };
+            // The search may have bought something only to dodge a harm that no amount prevents.
+            let harmed = search
+                .valid_points()
+                .filter(|(_, it)| !only_missed_harms(&it.trial).is_empty())
+                .min_by(|a, b| a.1.shortfall.total_cmp(&b.1.shortfall));
+            if let Some((point, tested)) = harmed
+                && let Some(model) = tester.model(&search.sets(point))
+                && load.setup.examine_harm(&tested.trial, &model)?
+            {
+                continue;
+            }
             if let Some(enough) = enough {
                 let cheapest = search.improve(enough)?;
                 self.add(load, search.sets(&cheapest), None);

@@ -107,7 +107,7 @@ impl Rise {
         let steady = setup.valid(&setup.at(factor, changes))?;
         let test = |start, seconds, effort| {
             let model = self.model(steady.clone(), factor, start, seconds);
-            setup.bench.test_as_is(model, effort)
+            setup.allowing_harm(false).test_as_is(model, effort)
         };
         let mut simulated_s = self.lasts_s.min(REACTIONS * self.reaction_s);
         let mut outcome = test(0, simulated_s, Effort::ESTIMATE)?;

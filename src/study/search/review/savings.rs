@@ -78,10 +78,7 @@ impl<'a> Planner<'a> {
 
     /// A saving must not cost the system its spare instances, even if the plan is for everything up.
     fn tester_of_savings(&self, load: MonthLoad<'a>, changes: &[Set]) -> Tester<'_> {
-        Tester {
-            survive: self.loss.or(Some(Survive::Instance)),
-            ..self.tester(load, changes)
-        }
+        self.tester_for(self.loss.or(Some(Survive::Instance)), load, changes)
     }
 
     /// The months from this one on that no other of them exceeds; of equal ones, the last.

@@ -3,6 +3,7 @@
 
 use super::ReviewPlan;
 use super::autoscaling::Work;
+use super::harms::Harms;
 use crate::StudyError;
 use crate::measure::exhausted::{NEARLY_ALL, SATURATED};
 use crate::measure::key::{Figure, Kind};
@@ -115,6 +116,8 @@ pub(super) struct Setup<'a> {
     pub(super) mix: Vec<f64>,
     /// With a mix: the utilization of each resource at the peak.
     pub(super) busy: Vec<Bottleneck>,
+    /// What no purchase prevents.
+    pub(super) harms: Harms,
     /// The seconds up to which the limit of an SLO makes runs longer.
     pub(super) max_limit: f64,
     /// The events in a simulated second at the peak.
@@ -156,6 +159,7 @@ impl<'a> Setup<'a> {
             work: Work::default(),
             mix: Vec::new(),
             busy: Vec::new(),
+            harms: Harms::default(),
             max_limit: f64::INFINITY,
             events: f64::INFINITY,
             warmup_s: stage.onset.as_secs_f64(),
@@ -199,6 +203,7 @@ impl<'a> Setup<'a> {
             work: Work::default(),
             mix,
             busy: Vec::new(),
+            harms: self.harms.clone(),
             stage: self.stage.clone(),
             parts: 0.into(),
             ..*self
@@ -280,7 +285,8 @@ impl<'a> Setup<'a> {
         loss: Option<&Loss>,
     ) -> Result<Outcome<'a>, StudyError> {
         let model = self.without(loss, factor, changes)?;
-        let outcome = self.bench.test_as_is(model.clone(), Effort::ESTIMATE)?;
+        let bench = self.allowing_harm(loss.is_some());
+        let outcome = bench.test_as_is(model.clone(), Effort::ESTIMATE)?;
         let is_full = resources(&outcome.variant)
             .iter()
             .any(|used| used.busy >= NEARLY_ALL && is_consumer(&model, &used.service));
@@ -288,7 +294,7 @@ impl<'a> Setup<'a> {
             return Ok(outcome);
         }
         let longer = Conditions::default().lasting(Times::of(&model).longer(FOR_BACKLOG));
-        self.bench.test_model(model, &longer, Effort::ONCE)
+        bench.test_model(model, &longer, Effort::ONCE)
     }
 
     /// The replications of a model that has its load and its times.
@@ -458,15 +464,15 @@ impl<'a> Setup<'a> {
         Conditions::without(loss).apply(self.scaled_out(factor, sets)?)
     }
 
-    /// Tests the SLOs of the steady model with these changes as `size` does, with at most so many replications.
+    /// Tests the SLOs on a bench as `size` does, with at most so many replications.
     pub(super) fn tester(
         &self,
-        changes: &[Set],
+        bench: Bench<'a>,
         survive: Option<Survive>,
         max_replications: u32,
     ) -> Tester<'a> {
         Tester {
-            bench: self.bench.with(&self.steady).with(changes),
+            bench,
             held: None,
             survive,
             max_replications,

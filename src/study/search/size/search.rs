@@ -135,7 +135,8 @@ impl<'a> Search<'a> {
         self.valid_points().map(|(point, _)| point[at]).max()
     }
 
-    fn valid_points(&self) -> impl Iterator<Item = (&Point, &Tested)> {
+    /// The points that were tested, and at which the model is valid.
+    pub(crate) fn valid_points(&self) -> impl Iterator<Item = (&Point, &Tested)> {
         (self.tried.iter()).filter_map(|(point, tested)| Some((point, tested.as_ref()?)))
     }
 
