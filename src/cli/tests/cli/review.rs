@@ -228,8 +228,8 @@ fn the_patch_carries_the_horizon_with_each_zone_lost() {
             .contains("cores: 4, price: 200")
     );
     let savings = &found["plan"]["savings"];
-    assert_eq!(each(savings, "setting"), ["services.cart.instances=2"]);
-    assert_eq!(savings[0]["cost"], 40.0);
+    assert_eq!(each(savings, "setting"), ["services.cart.instances=3"]);
+    assert_eq!(savings[0]["cost"], 30.0);
 
     let hours = &found["day"]["hours"];
     assert_eq!(

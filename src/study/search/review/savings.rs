@@ -12,7 +12,7 @@ use super::timeline::{
 use crate::StudyError;
 use crate::measure::exhausted::QUEUEING;
 use crate::search::advice::latest;
-use crate::search::size::{Rigor, Search, Survive, Tester, scales_out};
+use crate::search::size::{Rigor, Search, Survive, Tester, scales_out, zones_in_use};
 use crate::search::{is_within, price};
 use crate::trials::quantity::number;
 use itertools::Itertools;
@@ -123,7 +123,7 @@ impl<'a> Planner<'a> {
         }
         let found = search.ascend(start)?.map(|enough| search.sets(&enough));
         Ok(found
-            .filter(|found| self.saves_more(load, found, &known))
+            .filter(|found| self.saves_more(load, found, &known) && keeps_zones(&tester, found))
             .unwrap_or(known))
     }
 
@@ -268,6 +268,15 @@ impl<'a> Planner<'a> {
             });
         each.collect()
     }
+}
+
+/// Whether each service stays in all its zones. With fewer nodes, an instance may find room only in another zone.
+fn keeps_zones(tester: &Tester<'_>, reductions: &[Set]) -> bool {
+    let both = tester.model(&[]).zip(tester.model(reductions));
+    both.is_some_and(|(before, after)| {
+        let mut each = zones_in_use(&before).into_iter().zip(zones_in_use(&after));
+        each.all(|(before, after)| before.is_subset(&after))
+    })
 }
 
 /// What two demands both allow to be given back.

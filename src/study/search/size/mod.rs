@@ -22,7 +22,7 @@ pub use crate::search::catalogue::Survive;
 pub(crate) use demand::Demand;
 pub(crate) use knobs::SizedKnob;
 pub use knobs::Varied;
-pub(crate) use offers::{Running, instances};
+pub(crate) use offers::{Running, instances, zones_in_use};
 pub use record::{
     Container, Cores, Dependence, Fewer, Remedy, Size, SizeOutcome, SizedValue, Totals, Trial,
 };

@@ -10,6 +10,7 @@ use crate::search::price;
 use crate::trials::bench::Bench;
 use crate::trials::quantity::number;
 use model::{Loaded, Model, Service, Set};
+use std::collections::BTreeSet;
 use std::iter::successors;
 use std::sync::Arc;
 
@@ -81,9 +82,9 @@ impl Running<'_> {
         knobs
     }
 
-    /// Fewer instances and nodes.
+    /// Fewer instances and nodes. A service keeps an instance for each of its zones.
     pub(crate) fn removals(&self) -> Vec<SizedKnob> {
-        let mut knobs = self.counts();
+        let (mut knobs, in_use) = (self.counts(), zones_in_use(self.model));
         let zones = knobs
             .iter()
             .filter(|knob| matches!(knob.kind, Kind::Nodes(_)))
@@ -97,11 +98,14 @@ impl Running<'_> {
                 {
                     knob.high
                 }
-                Kind::Instances(id) => match &self.model.services[id].autoscale {
-                    Some(scale) if scale.min != knob.high => knob.high,
-                    Some(_) => self.wanted[id].max(MIN_COUNT),
-                    None => MIN_COUNT,
-                },
+                Kind::Instances(id) => {
+                    let least = MIN_COUNT.max(in_use[id].len() as u32);
+                    match &self.model.services[id].autoscale {
+                        Some(scale) if scale.min != knob.high => knob.high,
+                        Some(_) => self.wanted[id].max(least),
+                        None => least,
+                    }
+                }
                 _ => MIN_COUNT.div_ceil(zones),
             };
             knob.low < knob.high
@@ -249,6 +253,16 @@ pub(crate) fn instances(service: &Service, count: u32, wanted: u32) -> Vec<Set> 
             )
         })
         .collect()
+}
+
+/// By service: the zones in which it has an instance at the start.
+pub(crate) fn zones_in_use(model: &Model) -> Vec<BTreeSet<usize>> {
+    let each = model.places().into_iter().zip(&model.services);
+    each.map(|(places, service)| {
+        let running = places.into_iter().take(service.instances as usize);
+        running.flatten().map(|(zone, _)| zone).collect()
+    })
+    .collect()
 }
 
 /// The smallest usual machine with more than so many cores.
