@@ -78,14 +78,17 @@ queues: {mail: {consumer: mailer.send, expire_after: 300ms, max_deliveries: 1}}
 workloads: {u: {target: front.send, arrivals: {poisson: {rate: 8/s}}}}
 ";
 
-/// The four instances of the utilization law, and a spare one, would still let messages expire.
+/// The four instances of the utilization law, and a spare one, would still let messages expire. The only finding is
+/// that a crash loses the message that is being handled.
 #[test]
 fn lost_messages_that_more_instances_prevent_are_bought_off() {
-    let model = MAIL.replace(", max_deliveries: 1", "");
-    let found = review(&model, "--growth  300%/year");
+    let found = review(
+        MAIL,
+        "--growth  300%/year  --set  queues.mail.expire_after=100ms",
+    );
     assert!(is_planned(&found));
     assert!(found["settings"]["services.mailer.instances"].as_u64() > Some(5));
-    assert_eq!(naming(&found, "`slo.queues.mail.lost`"), 0);
+    assert_eq!(naming(&found, "`slo.queues.mail.lost`"), 1);
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! `stormglass review` with a forecast for each workload, and the figures that its files must agree on.
 
-use crate::support::{folder, read, stormglass};
+use crate::support::{ask, assert_near, folder, read, stormglass};
 use serde_json::Value;
 use tempfile::TempDir;
 
@@ -102,4 +102,39 @@ fn the_files_have_seasonal_purchases_and_savings() {
     );
     assert_eq!(record["timeline"]["months"][12]["saved"], 200.0);
     assert!(read(&dir, "out/model.patch").contains("catalog: {instances: 3"));
+}
+
+/// Two instances would be enough for each service, even after the loss of a zone.
+#[test]
+fn no_saving_leaves_a_zone_without_a_service() {
+    let model = SHOP.replace("instances: 2", "instances: 6") + "zones: {a: {}, b: {}, c: {}}";
+    let found = ask(
+        &model,
+        "review",
+        "--no-risks  --effort  0.1  --growth  0%/month",
+        0,
+    );
+    let savings = found["plan"]["savings"].as_array().unwrap().iter();
+    assert_eq!(Vec::from_iter(savings.map(|it| &it["to"])), [3, 3]);
+}
+
+/// Nothing runs out while `buyers` grows from 3 to 6 a second. One instance of `checkout` is left for them, which carries 10.
+#[test]
+fn months_in_which_nothing_runs_out_take_no_runs() {
+    let over = |months: u32| {
+        let rows = (0..=months).map(|month| {
+            let buyers = 3.0 + 3.0 * f64::from(month) / f64::from(months);
+            format!("{}-{:02},20,{buyers}\n", 2027 + month / 12, month % 12 + 1)
+        });
+        let forecast = "month,browsers,buyers\n".to_owned() + &rows.collect::<String>();
+        review(forecast.as_bytes(), "--demand f").1
+    };
+    let [few, many] = [3, 24].map(over);
+    assert_eq!(bought(&many), [0.0; 25]);
+    let added = many["runs"].as_f64().unwrap() - few["runs"].as_f64().unwrap();
+    assert!(added < 21.0, "{added} runs for 21 more months");
+    for (month, buyers) in [(0, 3.0), (12, 4.5), (24, 6.0)] {
+        let capacity = &many["timeline"]["months"][month]["capacity"];
+        assert_near(capacity, (20.0 + buyers) * 10.0 / buyers, 0.06);
+    }
 }

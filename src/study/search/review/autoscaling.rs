@@ -29,6 +29,12 @@ impl Work {
         )
     }
 
+    /// Adds a multiple of another work.
+    pub(super) fn add(&mut self, weight: f64, other: &Self) {
+        let both = self.0.iter_mut().flatten().zip(other.0.iter().flatten());
+        both.for_each(|(all, own)| *all += weight * own);
+    }
+
     /// The instances that run at a multiple of this work.
     pub(super) fn instances(&self, id: ServiceId, service: &Service, factor: f64) -> u32 {
         let wanted = self.wanted(id, service, factor);

@@ -1,6 +1,6 @@
 //! How far the load can grow: the capacity, and the order in which resources fill.
 
-use super::harms::only_missed_harms;
+use super::harms::{When, only_missed_harms};
 use super::setup::Setup;
 use super::{Case, Fill, Headroom, LoadRow, ReviewPlan};
 use crate::StudyError;
@@ -61,7 +61,7 @@ pub(super) fn headroom(
             within: WITHIN,
             points: POINTS,
         },
-        bench: setup.allowing_harm(false).without_file(),
+        bench: setup.allowing_harm(When::Always).without_file(),
         is_steady: true,
         held: None,
         derived: None,

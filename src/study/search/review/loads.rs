@@ -147,11 +147,8 @@ fn row_of(
         } else {
             (Rigor::Thorough, USUAL_REPLICATIONS)
         };
-        let bench = match survive {
-            Some(_) => setup.for_verdicts_after_loss(),
-            None => setup.bench.clone(),
-        };
-        let mut tester = setup.tester(bench.with(&setup.steady), survive, replications);
+        let bench = |when| setup.for_verdicts(when).with(&setup.steady);
+        let mut tester = setup.tester(bench, survive, replications);
         if survives_more && survive != setup.survive {
             tester.max_losses = 1;
         }

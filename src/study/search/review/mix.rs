@@ -1,9 +1,13 @@
 //! The load of each month. If the workloads have forecasts of their own, each mix of them has a [`Setup`] of its own.
 
 use super::ReviewPlan;
+use super::autoscaling::Work;
+use super::headroom::is_same_resource;
 use super::setup::Setup;
 use crate::StudyError;
+use crate::record::bottleneck::Bottleneck;
 use crate::search::advice::latest;
+use crate::search::size::Demand;
 use crate::trials::quantity::number;
 use itertools::Itertools;
 use model::Set;
@@ -11,6 +15,8 @@ use std::cmp::Ordering;
 
 /// Shares of a mix that differ by less than this part of them are the same.
 const SAME_SHARE_WITHIN: f64 = 1e-9;
+/// A mix is a weighted sum of others if its shares are off by less than this. The rounding of a forecast leaves so much.
+const NEGLIGIBLE_REMAINDER: f64 = 0.002;
 
 /// A multiple of the peak of a setup. One is at least another if that holds for each workload, so two may have no order.
 #[derive(Clone, Copy)]
@@ -75,6 +81,30 @@ impl PartialOrd for MonthLoad<'_> {
     }
 }
 
+/// The first month whose demand a fixed system misses. While no workload falls from month to month, it is found by bisection.
+pub(super) fn first_month<'a>(
+    demand: &[MonthLoad<'a>],
+    misses: impl Fn(MonthLoad<'a>) -> Result<bool, StudyError>,
+) -> Result<Option<f64>, StudyError> {
+    let mut start = 0;
+    for rising in demand.chunk_by(|a, b| a <= b) {
+        let (mut low, mut high) = (0, rising.len());
+        while low < high {
+            let middle = low.midpoint(high);
+            if misses(rising[middle])? {
+                high = middle;
+            } else {
+                low = middle + 1;
+            }
+        }
+        if low < rising.len() {
+            return Ok(Some((start + low) as f64));
+        }
+        start += rising.len();
+    }
+    Ok(None)
+}
+
 fn is_same(a: &[f64], b: &[f64]) -> bool {
     a.len() == b.len()
         && a.iter()
@@ -94,7 +124,71 @@ pub(super) fn setups<'a>(
             setups.push(today.with_mix(mix)?);
         }
     }
+    // The demand on a resource is a sum over the workloads. So only the mixes that are no weighted sum of others are run.
+    let (measured, weights) = weighted_sums(setups.iter().map(|setup| &setup.mix));
+    for &at in &measured {
+        setups[at].measure_mix()?;
+    }
+    for at in (0..setups.len()).filter(|at| !measured.contains(at)) {
+        let parts = weights[at].iter().zip(&measured);
+        let parts = Vec::from_iter(parts.map(|(weight, of)| (*weight, &setups[*of])));
+        let (usage, setup) = (usage_of_sum(&parts), &mut setups[at]);
+        match usage {
+            Some(usage) => (setup.demand, setup.work, setup.busy) = usage,
+            None => setup.measure_mix()?,
+        }
+    }
     Ok(setups)
+}
+
+/// The positions of some mixes of which all are weighted sums, and the weights of each mix.
+///
+/// This is Gram-Schmidt orthogonalization. It takes the mix with the largest remainder next, so that the weights stay small
+/// and do not multiply the noise of a measurement.
+fn weighted_sums<'m>(mixes: impl Iterator<Item = &'m Vec<f64>>) -> (Vec<usize>, Vec<Vec<f64>>) {
+    let mut remainders = Vec::from_iter(mixes.cloned());
+    let (mut chosen, mut weights) = (Vec::new(), vec![Vec::<f64>::new(); remainders.len()]);
+    while let Some(next) =
+        (remainders.iter()).position_max_by(|a, b| dot(a, a).total_cmp(&dot(b, b)))
+        && dot(&remainders[next], &remainders[next]).sqrt() > NEGLIGIBLE_REMAINDER
+    {
+        let (direction, known) = (remainders[next].clone(), weights[next].clone());
+        for (remainder, own) in remainders.iter_mut().zip(&mut weights) {
+            let weight = dot(remainder, &direction) / dot(&direction, &direction);
+            subtract(remainder, weight, &direction);
+            subtract(own, weight, &known);
+            own.push(weight);
+        }
+        chosen.push(next);
+    }
+    (chosen, weights)
+}
+
+fn dot(a: &[f64], b: &[f64]) -> f64 {
+    a.iter().zip(b).map(|(a, b)| a * b).sum()
+}
+
+fn subtract(from: &mut [f64], weight: f64, other: &[f64]) {
+    (from.iter_mut().zip(other)).for_each(|(own, other)| *own -= weight * other);
+}
+
+/// What a weighted sum of measured mixes keeps busy; `None` unless their runs show the same resources.
+fn usage_of_sum(parts: &[(f64, &Setup<'_>)]) -> Option<(Demand, Work, Vec<Bottleneck>)> {
+    let demands = parts.iter().map(|(weight, setup)| (*weight, &setup.demand));
+    let demand = Demand::sum(&Vec::from_iter(demands))?;
+    let first = parts[0].1;
+    let (mut work, mut busy) = (first.work.times(0.0), first.busy.clone());
+    busy.iter_mut().for_each(|used| used.busy = 0.0);
+    for (weight, setup) in parts {
+        work.add(*weight, &setup.work);
+        for both in busy.iter_mut().zip_longest(&setup.busy) {
+            let (all, own) = both
+                .both()
+                .filter(|(all, own)| is_same_resource(all, own))?;
+            all.busy += weight * own.busy;
+        }
+    }
+    Some((demand, work, busy))
 }
 
 /// The changes of several loads together, each with whether it is an amount of a resource. Of two amounts the larger stays,
@@ -111,4 +205,24 @@ pub(super) fn merged<'s>(all: impl Iterator<Item = (bool, &'s Set)>) -> Vec<Set>
         }
     }
     latest(kept.into_iter().map(|(_, set)| set))
+}
+
+#[test]
+fn mixes_between_two_others_need_no_runs() {
+    let mixes = [
+        [1.0, 1.0, 1.0],
+        [1.2, 0.8, 1.0],
+        [1.8, 0.2, 1.0],
+        [0.5, 0.5, 2.0],
+    ]
+    .map(Vec::from);
+    assert_eq!(weighted_sums(mixes[..3].iter()).0, [2, 0]);
+    let (chosen, weights) = weighted_sums(mixes.iter());
+    assert_eq!(chosen.len(), 3);
+    for (mut rest, weights) in mixes.clone().into_iter().zip(weights) {
+        for (weight, at) in weights.into_iter().zip(&chosen) {
+            subtract(&mut rest, weight, &mixes[*at]);
+        }
+        assert!(dot(&rest, &rest) < 1e-20, "{rest:?}");
+    }
 }

@@ -2,14 +2,13 @@
 
 use super::after_loss::hardest;
 use super::headroom::is_same_resource;
-use super::mix::MonthLoad;
+use super::mix::{MonthLoad, first_month};
 use super::planner::Planner;
 use super::timeline::{FillAfterLoss, PlannedWorkload};
 use super::{Fill, Headroom, ReviewPlan};
 use crate::StudyError;
 use crate::search::rounded;
 use crate::search::size::{Demand, Survive};
-use itertools::Itertools;
 
 impl Planner<'_> {
     /// All that have a rate.
@@ -94,14 +93,11 @@ impl Planner<'_> {
     }
 
     fn first_miss(&self, loss: Option<Survive>) -> Result<Option<f64>, StudyError> {
-        for (month, load) in self.demand.iter().enumerate().dedup_by(|a, b| a.1 == b.1) {
+        first_month(&self.demand, |load| {
             let model = load.setup.scaled_out(load.factor, &[])?;
-            let lost = loss.and_then(|it| hardest(&model, it, self.usage(*load), &self.spared));
+            let lost = loss.and_then(|it| hardest(&model, it, self.usage(load), &self.spared));
             let outcome = load.setup.near_capacity(load.factor, &[], lost.as_ref())?;
-            if !outcome.judgement.holds() {
-                return Ok(Some(month as f64));
-            }
-        }
-        Ok(None)
+            Ok(!outcome.judgement.holds())
+        })
     }
 }

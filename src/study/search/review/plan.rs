@@ -7,10 +7,11 @@ use super::mix::MonthLoad;
 use super::planner::Planner;
 use super::proposal::{Kind, Proposal};
 use crate::StudyError;
-use crate::measure::exhausted::SATURATED;
+use crate::measure::exhausted::{QUEUEING, SATURATED};
 use crate::search::advice::{Settings, settings};
 use crate::search::cure::{Change, listed};
-use crate::search::size::{Survive, Trial};
+use crate::search::rounded;
+use crate::search::size::{Supply, Survive, Trial};
 use crate::trials::quantity::significant;
 use model::Set;
 use schemars::JsonSchema;
@@ -76,6 +77,15 @@ pub struct Saving {
     pub setting: String,
 }
 
+/// The measured capacity of some hardware in a mix.
+pub(super) struct KnownCapacity {
+    hardware: Vec<Set>,
+    mix: Vec<f64>,
+    capacity: Option<f64>,
+    /// The resource that explains it, and its utilization at that load.
+    bottleneck: Option<(Supply, f64)>,
+}
+
 impl<'a> Planner<'a> {
     /// The recommendation for the horizon; `None` if nothing is needed, or nothing helps.
     pub(super) fn proposal(&self) -> Result<Option<Proposal>, StudyError> {
@@ -117,34 +127,53 @@ impl<'a> Planner<'a> {
                 })?,
             })
         };
+        // The capacity at the horizon is measured first, so that earlier ones may follow from it.
+        let horizon = milestone(Some(now), self.horizon())?;
         Ok(Plan {
             survives: self.loss,
             cost_today: bill.total(self.today(), &[]),
             now: milestone(None, now)?,
-            horizon: milestone(Some(now), self.horizon())?,
+            horizon,
             check: None,
             savings: self.savings(),
         })
     }
 
-    /// After the loss that the plan is for. The same hardware has one capacity for each mix.
+    /// After the loss that the plan is for.
+    ///
+    /// It is measured once for each hardware and bottleneck. In another mix, it is the load at which that resource is as
+    /// utilized. If requests do not queue for it at the capacity, something else is the limit, and each mix is measured.
     pub(super) fn capacity_after_loss(
         &self,
         gauge: &OfCapacity<'_>,
         (load, sets): (MonthLoad<'a>, &[Set]),
     ) -> Result<Option<f64>, StudyError> {
-        let key = (self.hardware(sets), load.setup.mix.clone());
-        if let Some((_, known)) = self
-            .known_capacities
-            .borrow()
-            .iter()
-            .find(|(own, _)| *own == key)
-        {
-            return Ok(*known);
+        let hardware = self.hardware(sets);
+        let model = load.setup.scaled_out(load.factor, sets)?;
+        let fullest = self.fullest(load, &model);
+        let mut all = self.known_capacities.borrow_mut();
+        let known = all.iter().filter(|known| known.hardware == hardware);
+        if let Some(same) = known.clone().find(|known| known.mix == load.setup.mix) {
+            return Ok(same.capacity);
         }
-        let found = self.capacity(gauge, (load, sets), self.loss)?;
-        self.known_capacities.borrow_mut().push((key, found));
-        Ok(found)
+        if let Some((supply, share)) = fullest
+            && let Some((_, limit)) = known
+                .filter_map(|known| known.bottleneck)
+                .find(|(own, _)| *own == supply)
+        {
+            return Ok(Some(rounded(load.rate() * limit / share)));
+        }
+        let capacity = self.capacity(gauge, (load, sets), self.loss)?;
+        let bottleneck = fullest
+            .zip(capacity)
+            .map(|((supply, share), capacity)| (supply, share * capacity / load.rate()));
+        all.push(KnownCapacity {
+            hardware,
+            mix: load.setup.mix.clone(),
+            capacity,
+            bottleneck: bottleneck.filter(|(_, limit)| *limit >= QUEUEING),
+        });
+        Ok(capacity)
     }
 
     /// The capacity of a system that was sized for a demand, in its mix and after the hardest loss of a kind.

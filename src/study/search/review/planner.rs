@@ -6,6 +6,7 @@
 use super::after_loss::expected_capacity;
 use super::harms::only_missed_harms;
 use super::mix::{MonthLoad, merged};
+use super::plan::KnownCapacity;
 use super::proposal::Proposal;
 use super::ramp::Rise;
 use super::setup::Setup;
@@ -15,11 +16,11 @@ use crate::measure::exhausted::{NEARLY_ALL, SATURATED};
 use crate::search::advice::latest;
 use crate::search::bottleneck::is_consumer;
 use crate::search::size::{
-    Demand, Rigor, Running, Search, SizedKnob, Survive, Tester, Trial, instances, other_change,
-    redundancy,
+    Demand, Rigor, Running, Search, SizedKnob, Supply, Survive, Tester, Trial, instances,
+    other_change, redundancy,
 };
 use itertools::Itertools;
-use model::{Discovery, ServiceId, Set};
+use model::{Discovery, Model, ServiceId, Set};
 use std::cell::RefCell;
 use std::sync::Arc;
 
@@ -40,7 +41,12 @@ pub(super) struct Addition<'a> {
     pub(super) is_for_ramp: bool,
 }
 
-type KnownCapacity = ((Vec<Set>, Vec<f64>), Option<f64>);
+/// A test of a planned system at a higher demand than it was planned for.
+struct Look<'a> {
+    system: Vec<Set>,
+    load: MonthLoad<'a>,
+    holds: bool,
+}
 
 /// Sizes a system for a series of demands.
 pub(super) struct Planner<'a> {
@@ -58,7 +64,7 @@ pub(super) struct Planner<'a> {
     pub(super) additions: Vec<Addition<'a>>,
     /// By month: what of today's system is given back.
     pub(super) reductions: Vec<Vec<Set>>,
-    /// The capacities after the loss that have been measured, each with its hardware and its mix.
+    /// The capacities after the loss that have been measured.
     pub(super) known_capacities: RefCell<Vec<KnownCapacity>>,
     /// The demands that nothing was found to carry, each with what still fails.
     obstacles: Vec<(MonthLoad<'a>, Trial)>,
@@ -194,12 +200,17 @@ impl<'a> Planner<'a> {
         };
         (self.additions, self.obstacles) = Default::default();
         let mut searches = MAX_FIX_SEARCHES;
-        let rising = self.demand.clone().into_iter();
-        for load in rising
-            .sorted_by(|a, b| a.factor.total_cmp(&b.factor))
-            .dedup()
-        {
-            self.carry(load, &mut searches)?;
+        let rising = self.demand.iter().copied();
+        let rising = Vec::from_iter(
+            rising
+                .sorted_by(|a, b| a.factor.total_cmp(&b.factor))
+                .dedup(),
+        );
+        let mut looks = Vec::new();
+        for &load in &rising {
+            if !self.is_met_ahead(load, &rising, &mut looks)? {
+                self.carry(load, &mut searches)?;
+            }
             if lags && let Some(rise) = of_mix(load)?.as_ref().or(today.as_ref()) {
                 self.keep_up(rise, load)?;
             }
@@ -213,6 +224,64 @@ impl<'a> Planner<'a> {
             }
         }
         Ok(())
+    }
+
+    /// Whether the system that is planned for a demand meets one in which no workload is lower, so that it needs no search.
+    ///
+    /// The utilization law tells how far the system is likely to last, and the highest such demand is tested. After a miss,
+    /// the one half-way there is. A demand at which autoscalers run more instances says nothing of this one.
+    fn is_met_ahead(
+        &self,
+        load: MonthLoad<'a>,
+        rising: &[MonthLoad<'a>],
+        looks: &mut Vec<Look<'a>>,
+    ) -> Result<bool, StudyError> {
+        let planned = self.sets(load);
+        let system = self.setup.valid(&planned)?;
+        let running = load.setup.settled(system.clone(), load.factor);
+        let mut ahead = Vec::from_iter(rising.iter().copied().filter(|other| {
+            let fullest = self.fullest(*other, &running);
+            load <= *other
+                && fullest.is_none_or(|(_, share)| share * (1.0 + self.margin) <= NEARLY_ALL)
+                && other.setup.settled(system.clone(), other.factor) == running
+        }));
+        loop {
+            let known = looks.iter().filter(|look| look.system == planned);
+            let (met, missed): (Vec<_>, Vec<_>) = known.partition(|look| look.holds);
+            if met.iter().any(|look| ahead.contains(&look.load)) {
+                return Ok(true);
+            }
+            ahead.retain(|other| !missed.iter().any(|look| look.load <= *other));
+            let next = if missed.is_empty() {
+                ahead.last()
+            } else {
+                ahead.get(ahead.len() / 2)
+            };
+            // The search begins with a test of the demand itself.
+            let Some(&next) = next.filter(|next| **next != load) else {
+                return Ok(false);
+            };
+            let tester = self.tester(next, &planned);
+            let tested = tester.test(&[], Rigor::Quick, &self.usage(next).instances)?;
+            looks.push(Look {
+                system: planned.clone(),
+                load: next,
+                holds: tested.is_some_and(|it| it.trial.holds && it.trial.no_room.is_empty()),
+            });
+        }
+    }
+
+    /// The resource that a demand fills most after the loss, with its utilization by the utilization law.
+    pub(super) fn fullest(&self, load: MonthLoad<'a>, model: &Model) -> Option<(Supply, f64)> {
+        let usage = self.usage(load);
+        let each = usage.busy.iter().filter_map(|&(supply, _)| {
+            let loss = self.loss.filter(|_| !self.spared.contains(&supply.service));
+            Some((
+                supply,
+                load.factor * usage.utilization(model, supply, loss)?,
+            ))
+        });
+        each.max_by(|a, b| a.1.total_cmp(&b.1))
     }
 
     /// Tests the instances that run at a demand, under that demand and the reserve.
@@ -235,7 +304,7 @@ impl<'a> Planner<'a> {
             &setup.load(factor * (1.0 + self.margin)),
         ]
         .concat();
-        let bench = setup.allowing_harm(loss.is_some()).with(&sets);
+        let bench = |when| setup.allowing_harm(when).with(&sets);
         let mut tester = setup.tester(bench, loss, MAX_REPLICATIONS);
         tester.spared.clone_from(&self.spared);
         tester.settle = Some(Arc::new(move |model| setup.settled(model, factor)));

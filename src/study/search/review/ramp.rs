@@ -1,6 +1,7 @@
 //! Whether the autoscalers keep up with the steepest rise of the load.
 
 use super::autoscaling::Work;
+use super::harms::When;
 use super::profile::{Rates, corners, follow};
 use super::setup::Setup;
 use crate::StudyError;
@@ -107,7 +108,7 @@ impl Rise {
         let steady = setup.valid(&setup.at(factor, changes))?;
         let test = |start, seconds, effort| {
             let model = self.model(steady.clone(), factor, start, seconds);
-            setup.allowing_harm(false).test_as_is(model, effort)
+            setup.allowing_harm(When::Always).test_as_is(model, effort)
         };
         let mut simulated_s = self.lasts_s.min(REACTIONS * self.reaction_s);
         let mut outcome = test(0, simulated_s, Effort::ESTIMATE)?;

@@ -3,7 +3,7 @@
 
 use super::ReviewPlan;
 use super::autoscaling::Work;
-use super::harms::Harms;
+use super::harms::{Harms, When};
 use crate::StudyError;
 use crate::measure::exhausted::{NEARLY_ALL, SATURATED};
 use crate::measure::key::{Figure, Kind};
@@ -182,7 +182,7 @@ impl<'a> Setup<'a> {
         Ok(setup)
     }
 
-    /// The same peak with other shares of the workloads, whose arrivals must be Poisson or deterministic.
+    /// The same peak with other shares of the workloads, whose arrivals must be Poisson or deterministic. Its demand is still unknown.
     pub(super) fn with_mix(&self, mix: Vec<f64>) -> Result<Self, StudyError> {
         let workloads = self.model.workloads.iter();
         let rated = workloads.filter_map(|it| Some((it, it.source.rate()?)));
@@ -209,20 +209,25 @@ impl<'a> Setup<'a> {
             ..*self
         };
         setup.model = setup.valid(&[])?;
+        Ok(setup)
+    }
+
+    /// Finds what the peak keeps busy in this mix.
+    pub(super) fn measure_mix(&mut self) -> Result<(), StudyError> {
         let mut factor = 1.0;
         for _ in 0..MAX_LOWERINGS {
-            let runs = setup.runs(setup.scaled_out(factor, &[])?, Effort::exactly(4))?;
-            setup.demand = Demand::of(&runs).times(1.0 / factor);
-            setup.work = Work::of(&runs).times(1.0 / factor);
-            setup.busy = resources(&runs);
-            let is_saturated = setup.busy.iter().any(|used| used.busy > SATURATED);
-            setup.busy.iter_mut().for_each(|used| used.busy /= factor);
+            let runs = self.runs(self.scaled_out(factor, &[])?, Effort::exactly(4))?;
+            self.demand = Demand::of(&runs).times(1.0 / factor);
+            self.work = Work::of(&runs).times(1.0 / factor);
+            self.busy = resources(&runs);
+            let is_saturated = self.busy.iter().any(|used| used.busy > SATURATED);
+            self.busy.iter_mut().for_each(|used| used.busy /= factor);
             if !is_saturated {
                 break;
             }
             factor *= LOWERED_LOAD_SHARE;
         }
-        Ok(setup)
+        Ok(())
     }
 
     /// The limit of the utilization law, if short runs have `found` a capacity beyond it. The law lets the first resource be
@@ -285,7 +290,7 @@ impl<'a> Setup<'a> {
         loss: Option<&Loss>,
     ) -> Result<Outcome<'a>, StudyError> {
         let model = self.without(loss, factor, changes)?;
-        let bench = self.allowing_harm(loss.is_some());
+        let bench = self.allowing_harm(loss.map_or(When::Always, |_| When::AfterLoss));
         let outcome = bench.test_as_is(model.clone(), Effort::ESTIMATE)?;
         let is_full = resources(&outcome.variant)
             .iter()
@@ -464,15 +469,16 @@ impl<'a> Setup<'a> {
         Conditions::without(loss).apply(self.scaled_out(factor, sets)?)
     }
 
-    /// Tests the SLOs on a bench as `size` does, with at most so many replications.
+    /// Tests the SLOs on the bench for each kind of harm as `size` does, with at most so many replications.
     pub(super) fn tester(
         &self,
-        bench: Bench<'a>,
+        bench: impl Fn(When) -> Bench<'a>,
         survive: Option<Survive>,
         max_replications: u32,
     ) -> Tester<'a> {
         Tester {
-            bench,
+            bench: bench(survive.map_or(When::Always, |_| When::AtLoss)),
+            after_crash: self.harms.has(When::AtLoss).then(|| bench(When::AfterLoss)),
             held: None,
             survive,
             max_replications,

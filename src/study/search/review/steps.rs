@@ -90,14 +90,17 @@ impl<'a> Planner<'a> {
         gauge: &OfCapacity<'_>,
         today: Option<f64>,
     ) -> Result<Vec<Option<f64>>, StudyError> {
-        let each = self.demand.iter().enumerate().map(|(month, &load)| {
+        // The last month of a system is usually its tightest, so that is where its capacity is measured.
+        let each = self.demand.iter().enumerate().rev().map(|(month, &load)| {
             let system = self.system(month);
             match self.obstacle(load) {
                 Some(_) => Ok(None),
                 None => self.capacity_of(gauge, (load, &system), today),
             }
         });
-        each.collect()
+        let mut by_month: Vec<_> = each.try_collect()?;
+        by_month.reverse();
+        Ok(by_month)
     }
 
     /// The same for one system.

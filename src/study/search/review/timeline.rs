@@ -160,7 +160,7 @@ pub struct PlannedMonth {
     /// The capacity after the loss that the plan `survives`, with autoscalers at their maximum; null if it is not known.
     #[serde(default)]
     pub capacity: Option<f64>,
-    /// The same of today's system, if the mix of the workloads changes. Both are for the mix of this month.
+    /// The same of today's system, if the mix of the workloads changes. Both are for the mix of this month, and may be derived from the runs of another.
     #[serde(default)]
     pub capacity_today: Option<f64>,
     /// Whether the SLOs are met with the reserve, after the loss that the plan `survives`.

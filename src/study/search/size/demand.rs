@@ -92,6 +92,26 @@ impl Demand {
         scaled
     }
 
+    /// The weighted sum of some demands; `None` unless they are about the same supplies.
+    pub(crate) fn sum(parts: &[(f64, &Self)]) -> Option<Self> {
+        let mut sum = parts.first()?.1.times(0.0);
+        sum.throttled.fill(0.0);
+        for (weight, part) in parts {
+            let supplies = part.busy.iter().map(|(supply, _)| supply);
+            if supplies.ne(sum.busy.iter().map(|(supply, _)| supply)) {
+                return None;
+            }
+            let busy = sum.busy.iter_mut().zip(&part.busy);
+            busy.map(|((_, all), (_, own))| (all, own))
+                .chain(sum.instances.iter_mut().zip(&part.instances))
+                .chain(sum.cores.iter_mut().zip(&part.cores))
+                .chain(sum.throttled.iter_mut().zip(&part.throttled))
+                .chain(sum.nodes.iter_mut().zip(&part.nodes))
+                .for_each(|(all, own)| *all += weight * own);
+        }
+        Some(sum)
+    }
+
     /// The share of a resource that the worst loss of a kind leaves.
     pub(crate) fn left(model: &Model, used: &Bottleneck, loss: Option<Survive>) -> f64 {
         Supply::of(model, used).map_or(1.0, |supply| {

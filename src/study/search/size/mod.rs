@@ -120,6 +120,7 @@ pub fn size(
         held,
         survive: plan.survive,
         max_replications: plan.max_replications.max(2),
+        after_crash: None,
         only_losses: false,
         spared: Vec::new(),
         effort: 1.0,

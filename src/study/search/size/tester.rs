@@ -48,6 +48,8 @@ pub(crate) enum Rigor {
 /// Runs the tests of a search.
 pub(crate) struct Tester<'a> {
     pub(crate) bench: Bench<'a>,
+    /// If `bench` allows the harm that a loss does at its moment: a bench that does not, for the time after it.
+    pub(crate) after_crash: Option<Bench<'a>>,
     /// For how long a load profile is held at its peak, if it is.
     pub(crate) held: Option<Duration>,
     pub(crate) survive: Option<Survive>,
@@ -249,6 +251,25 @@ impl Tester<'_> {
             .map(Some)
     }
 
+    /// The case with its place down from the start, if that has harm. It then comes from what is left, and not from the crash.
+    fn lasting_harm(
+        &self,
+        model: &Model,
+        case: &Outcome<'_>,
+    ) -> Result<Option<Outcome<'_>>, StudyError> {
+        let lost = without(case).filter(|_| case.judgement.holds());
+        let Some((bench, loss)) = self.after_crash.as_ref().zip(lost) else {
+            return Ok(None);
+        };
+        let conditions = Conditions {
+            loss: Conditions::without(Some(loss)).loss,
+            ..case.conditions.clone()
+        };
+        let later = bench.test_model(model.clone(), &conditions, Effort::ESTIMATE)?;
+        let harms = later.judgement.only(|it| it.one.objective.harm().is_some());
+        Ok((!harms.holds()).then_some(later))
+    }
+
     /// Decides case after case, until one fails. Returns the worst.
     pub(crate) fn test_model(
         &self,
@@ -301,6 +322,9 @@ impl Tester<'_> {
                     || is_quick && is_far(case)
             })?;
             if only_worst && let Some(later) = self.after_draining(&model, case, most)? {
+                *case = later;
+            }
+            if let Some(later) = self.lasting_harm(&model, case)? {
                 *case = later;
             }
             let found = &case.judgement;
