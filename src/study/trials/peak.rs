@@ -13,6 +13,7 @@ use crate::trials::pilot::fixed_warmup;
 use crate::trials::times::Times;
 use crate::trials::variant::Variant;
 use clock::{Duration, Instant};
+use itertools::Itertools;
 use model::{EventId, Model, RateProfile, RateSegment, Set, Source, Workload, timeline};
 
 /// A peak is held for the requests of the model's own run, but for no more events, and for no less time than this.
@@ -134,30 +135,47 @@ pub(crate) fn scaled_out(mut model: Model) -> Model {
 }
 
 /// By service: as many of the `wanted` instances as find room. If a run started with more, they would take the places of
-/// other services, which an autoscaler never does.
+/// other instances, or crowd those into one zone, which an autoscaler never does.
 pub(crate) fn with_room(model: &Model, wanted: Vec<u32>) -> Vec<u32> {
     let mut scales = model.services.iter().flat_map(|service| &service.autoscale);
     if !model.has_limited_nodes() || scales.any(|scale| scale.nodes.is_some()) {
         return wanted;
     }
+    let own = model.services.iter().zip(&wanted);
+    let running = Vec::from_iter(own.map(|(service, wanted)| service.instances.min(*wanted)));
     let mut trial = model.clone();
-    let mut waiting = |counts: &[u32]| {
+    // The instances without a place, and by service the most of its running ones that share a zone.
+    let mut strain = |counts: &[u32]| {
         for (service, count) in trial.services.iter_mut().zip(counts) {
             service.instances = *count;
         }
-        trial.placed().waiting.len()
+        let placed = trial.placed();
+        let crowds = placed.places.iter().zip(&running).map(|(places, count)| {
+            let zones = places.iter().take(*count as usize).flatten().map(|it| it.0);
+            zones
+                .sorted()
+                .dedup_with_count()
+                .map(|it| it.0)
+                .max()
+                .unwrap_or(0)
+        });
+        Vec::from_iter(crowds.chain([placed.waiting.len()]))
     };
-    let own = model.services.iter().zip(&wanted);
-    let mut counts = Vec::from_iter(own.map(|(service, wanted)| service.instances.min(*wanted)));
-    let usual = waiting(&counts);
-    if waiting(&wanted) <= usual {
+    let (usual, mut counts) = (strain(&running), running.clone());
+    let mut has_room = |counts: &[u32]| {
+        strain(counts)
+            .iter()
+            .zip(&usual)
+            .all(|(own, most)| own <= most)
+    };
+    if has_room(&wanted) {
         return wanted;
     }
     let mut open = Vec::from_iter(0..counts.len());
     while !open.is_empty() {
         open.retain(|&id| {
             counts[id] += 1;
-            let fits = counts[id] <= wanted[id] && waiting(&counts) <= usual;
+            let fits = counts[id] <= wanted[id] && has_room(&counts);
             counts[id] -= u32::from(!fits);
             fits
         });
@@ -202,4 +220,23 @@ fn only_load_varies(model: &Model) -> bool {
         .all(|event| matches!(event.id, EventId::RateChange(_)))
         && !sources.any(|source| matches!(source, Source::Times(_)))
         && at_peak(model).is_some()
+}
+
+#[cfg(test)]
+mod tests {
+    /// Zone `a` has room for two instances. If a run started with two of `web` there, both of `db` would be in `b`.
+    #[test]
+    fn scaling_out_does_not_crowd_another_service_into_one_zone() {
+        let instances = |cores: u32| {
+            let model = crate::testing::model(&format!("
+zones: {{a: {{nodes: 1, cores: {cores}}}, b: {{nodes: 1, cores: 4}}}}
+services:
+  web: {{instances: 2, requests: {{cpu: 1}}, autoscale: {{min: 2, max: 3}}, endpoints: {{e: [call: db.e]}}}}
+  db: {{instances: 2, requests: {{cpu: 1}}, endpoints: {{e: []}}}}
+workloads: {{u: {{target: web.e, batch: {{size: 1}}}}}}
+"));
+            super::scaled_out(model).services[0].instances
+        };
+        assert_eq!([2, 3].map(instances), [2, 3]);
+    }
 }

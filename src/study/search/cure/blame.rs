@@ -61,7 +61,8 @@ pub(super) fn suspects(search: &mut Search<'_>) -> Result<Vec<Found>, StudyError
     let is_bought = |it: &Found| it.hardware > 0.0 || it.change.is_cut();
     let is_enough = |it: &Found| it.change.setting().is_some() && it.holds() && !is_bought(it);
     search.try_settings(EVENTS, |it| is_enough(it) && is_stated(it))?;
-    let needs_hardware = !search.tried.iter().any(is_enough);
+    let mut tried = search.tried.iter();
+    let needs_hardware = !tried.any(|it| is_enough(it) || it.is_full_fix() && !is_bought(it));
     let mut all = search.tried.clone();
     all.retain(|it| {
         it.change.setting().is_some()
