@@ -44,7 +44,13 @@ impl<'a> Table<'a> {
         let Some(separator) = Self::separator(&String::from_utf8_lossy(&head), names) else {
             return Ok(None);
         };
-        let mut rows = Rows::new(Cursor::new(head).chain(content), separator);
+        let has_line_feeds = head.contains(&b'\n');
+        let content = Cursor::new(head).chain(content);
+        let mut rows = if has_line_feeds {
+            Rows::new(content, separator)
+        } else {
+            Rows::new(CarriageReturns(content), separator)
+        };
         rows.may_be_cut_off = true;
         Self::below(rows, separator, |row| {
             names.iter().all(|name| row.column(name).is_some())
@@ -162,6 +168,18 @@ impl<'a> Table<'a> {
             })
         });
         each.collect()
+    }
+}
+
+/// Makes line feeds of the carriage returns with which the lines of a file end.
+struct CarriageReturns<R>(R);
+
+impl<R: Read> Read for CarriageReturns<R> {
+    fn read(&mut self, buffer: &mut [u8]) -> std::io::Result<usize> {
+        let count = self.0.read(buffer)?;
+        let ends = buffer[..count].iter_mut().filter(|byte| **byte == b'\r');
+        ends.for_each(|byte| *byte = b'\n');
+        Ok(count)
     }
 }
 

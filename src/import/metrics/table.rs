@@ -251,7 +251,9 @@ fn rate(number: f64, unit: &str, name: &str) -> f64 {
         .find(|(prefix, _)| unit.strip_prefix(prefix).is_some_and(is_unit));
     let factor = prefix.map_or(1.0, |(_, factor)| *factor);
     // A label may have a path such as `/day`.
-    let own = name.split('{').next().unwrap_or_default();
-    let period_s = Unit::of(unit).period_s.or(Unit::of(own).period_s);
-    number * factor / period_s.unwrap_or(1.0)
+    let own = Unit::of(name.split('{').next().unwrap_or_default());
+    match (Unit::of(unit).period_s, own.period_s) {
+        (None, Some(seconds)) => number * factor * own.factor / seconds,
+        (seconds, _) => number * factor / seconds.unwrap_or(1.0),
+    }
 }

@@ -23,7 +23,7 @@ fn tables_are_read_as_spreadsheets_save_them() {
 #[test]
 fn what_a_table_leaves_open_is_refused() {
     for (rows, why) in [
-        ("0,\"1,200\"\n", "that may be 1.200 or 1200"),
+        ("0,\"1,200\"\n", "load.csv:2: `1,200` may be 1.200 or 1200"),
         ("", "no rows"),
         ("46053,1\n46054,2\n", "may be seconds, or the days"),
         ("0,1,5\n", "load.csv:2: this row has more cells"),
@@ -31,7 +31,10 @@ fn what_a_table_leaves_open_is_refused() {
             "0,1\n60,many\n",
             "load.csv:3: the value of `web` is not a number",
         ),
-        ("0,1\nTotal,1\n", "line 3 has no complete time"),
+        (
+            "0,1\nTotal,1\n",
+            "load.csv:3: this row has no complete time",
+        ),
         (
             "01/02/2026 00:00,1\n02/02/2026 00:00,2\n",
             "with the year first",

@@ -213,8 +213,8 @@ class Searches:
         growth: str | None = None,
         peak: Texts = (),
         demand: AnyPath | None = None,
-        demand_column: str | None = None,
         demand_sheet: str | None = None,
+        demand_column: str | None = None,
         margin: str | None = None,
         survive: Literal["instance", "node", "zone"] | None = None,
         start: str | None = None,
@@ -236,8 +236,8 @@ class Searches:
                 as `5%/month` or `-2%/month`. Give a workload its own by `buyers=8%/month`; several
                 rates are separated by commas.
             peak: A month whose demand is multiplied, such as `2028-02=3x`.
-            demand: Your own forecast: a CSV or `.xlsx` file with the peak requests per second of
-                each month or quarter, in all or by workload.
+            demand: Your own forecast: a CSV or `.xlsx` file with the peak requests per second,
+                minute or hour of each month or quarter, in all or by workload.
             demand_sheet: The name of the workbook's sheet with the forecast, if several may be it.
             demand_column: The heading or the number of the forecast's column with the demand, if
                 several may be it.
@@ -258,8 +258,8 @@ class Searches:
             growth=optional(growth),
             peak=texts(peak),
             demand=demand,
-            demand_column=demand_column,
             demand_sheet=demand_sheet,
+            demand_column=demand_column,
             margin=margin,
             survive=survive,
             start=optional(start),

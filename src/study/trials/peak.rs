@@ -231,7 +231,7 @@ mod tests {
             let model = crate::testing::model(&format!("
 zones: {{a: {{nodes: 1, cores: {cores}}}, b: {{nodes: 1, cores: 4}}}}
 services:
-  web: {{instances: 2, requests: {{cpu: 1}}, autoscale: {{min: 2, max: 3}}, endpoints: {{e: [call: db.e]}}}}
+  web: {{instances: 2, requests: {{cpu: 1}}, autoscale: {{min: 2, max: 3, metrics: []}}, endpoints: {{e: [call: db.e]}}}}
   db: {{instances: 2, requests: {{cpu: 1}}, endpoints: {{e: []}}}}
 workloads: {{u: {{target: web.e, batch: {{size: 1}}}}}}
 "));

@@ -270,5 +270,9 @@ services:
     endpoints: {e: [{hold: p, steps: [{hold: q, steps: [{hold: r, steps: [wait: 100ms]}]}]}]}
 workloads: {u: {target: a.e, arrivals: {deterministic: {rate: 30/s}}}}
 ";
-    assert_eq!(paths(&cured(model, "")).len(), 4);
+    let fix = cured(model, "");
+    let mut widened = paths(&fix);
+    // More workers share today's cores.
+    widened.retain(|path| *path != "services.a.cores");
+    assert_eq!((widened.len(), &fix["services.a.cores"]), (4, &json!(2)));
 }

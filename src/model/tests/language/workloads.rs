@@ -90,13 +90,12 @@ fn invalid_traces() {
     let message =
         |trace: &str| complaint(&around_source(&format!("arrivals: {{trace: {{{trace}}}}}")));
     assert!(
-        message("file: falling.csv, column: at, unit: s").contains(
-            "times must be in ascending order, but line 3 of the file has `0.5` after `1`"
-        )
+        message("file: falling.csv, column: at, unit: s")
+            .contains("line 3 of the file, times must be in ascending order")
     );
     assert!(
         message("file: words.csv, column: at, unit: s")
-            .contains("line 3 of the file has no number in this column: `two`")
+            .contains("line 3 of the file, `two` is no number")
     );
     assert!(
         message("file: counts.csv, column: cuont, unit: per_hour")

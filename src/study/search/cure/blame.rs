@@ -31,7 +31,7 @@ const MAX_GAP_LEFT: f64 = 0.2;
 /// The most settings that are named.
 const MAX_NAMED: usize = 3;
 /// The events of the short runs that look for a setting, beyond those of a search for fixes.
-const EVENTS: u64 = 3_000_000;
+const EXTRA_EVENTS: u64 = 3_000_000;
 
 /// What the whole runs with a change have shown of the SLO at stake.
 struct Rerun<'a> {
@@ -60,9 +60,10 @@ pub(super) fn suspects(search: &mut Search<'_>) -> Result<Vec<Found>, StudyError
     // More hardware, or a faster platform, helps against any overload.
     let is_bought = |it: &Found| it.hardware > 0.0 || it.change.is_cut();
     let is_enough = |it: &Found| it.change.setting().is_some() && it.holds() && !is_bought(it);
-    search.try_settings(EVENTS, |it| is_enough(it) && is_stated(it))?;
-    let mut tried = search.tried.iter();
-    let needs_hardware = !tried.any(|it| is_enough(it) || it.is_full_fix() && !is_bought(it));
+    search.try_settings(EXTRA_EVENTS, |it| is_enough(it) && is_stated(it))?;
+    let mut singles = search.tried.iter().filter(|it| it.change.kind().len() == 1);
+    let has_free_fix = singles.any(|it| it.is_full_fix() && !is_bought(it));
+    let needs_hardware = !has_free_fix && !search.tried.iter().any(is_enough);
     let mut all = search.tried.clone();
     all.retain(|it| {
         it.change.setting().is_some()
@@ -82,7 +83,7 @@ pub(super) fn suspects(search: &mut Search<'_>) -> Result<Vec<Found>, StudyError
     };
     // Within a class, the one that comes closest is first. Of those that are enough, the incident depends most on the value
     // that has to change least.
-    let size = |it: &Found| {
+    let degree = |it: &Found| {
         (
             it.outcome.harm,
             it.change.steps[0].edit().reach,
@@ -90,8 +91,8 @@ pub(super) fn suspects(search: &mut Search<'_>) -> Result<Vec<Found>, StudyError
         )
     };
     all.sort_by(|a, b| {
-        let by_size = size(a).partial_cmp(&size(b)).unwrap_or(Ordering::Equal);
-        class(a).cmp(&class(b)).then(by_size)
+        let by_degree = degree(a).partial_cmp(&degree(b)).unwrap_or(Ordering::Equal);
+        class(a).cmp(&class(b)).then(by_degree)
     });
     let path = |found: &Found| found.change.setting().map(|moved| moved.path.clone());
     Ok(all.into_iter().unique_by(path).collect())

@@ -227,7 +227,7 @@ impl<'a> Question<'a> {
             &shortlist.suspects,
             &shortlist.finalists,
         )?;
-        if !shortlist.has_fix() {
+        if !shortlist.has_fix() && model.slo.period.is_none() {
             let lasting = lasting_trigger(diagnosis, run, &worst.objective);
             record.warnings.extend(lasting);
         }

@@ -109,7 +109,7 @@ pub(super) fn allowed(site: &Site<'_>, mut lever: Lever) -> Option<Lever> {
         (Part::Service(id), "zone" | "zones") if model.services[*id].max_replicas() < 2 => {
             return None;
         }
-        // Without a list of all zones, the instances would only be in another order.
+        // A service that lists all zones is spread already. Removing the list would only reorder its instances.
         (Part::Service(_), "zones")
             if site.value["zones"].as_array().map(Vec::len) == Some(model.zones.len()) =>
         {

@@ -16,6 +16,7 @@ faults:
 #> fixes raise:circuit_breaker.minimum_calls
 #= fixes == `[]`
 
+# The calls take 925 ms during each fault, and only fail because of the timeout.
 #> advice
-#= contains(diagnosis.incidents[0].limits[:3].join(' ', [path, value, side]), 'policies.fuse.circuit_breaker.open_for 12s high')
+#= contains(diagnosis.incidents[0].limits[:3].join(' ', [path, value, side]), 'policies.fuse.timeout 500ms low')
 #= fixes[0].holds
