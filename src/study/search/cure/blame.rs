@@ -28,8 +28,8 @@ use std::cmp::Ordering;
 
 /// A setting that does not meet the SLOs still decides if its other value leaves less than this share of the gap to the SLO.
 const MAX_GAP_LEFT: f64 = 0.2;
-/// The most settings that are named.
-const MAX_NAMED: usize = 3;
+/// The most settings for which the whole run is repeated, beside those in the table of fixes.
+const MAX_REPEATED: usize = 3;
 /// The events of the short runs that look for a setting, beyond those of a search for fixes.
 const EXTRA_EVENTS: u64 = 3_000_000;
 
@@ -43,7 +43,10 @@ struct Rerun<'a> {
     /// Whether all SLOs are met on average.
     holds: bool,
     gives_up_work: bool,
-    /// Whether its test as a fix has shown harm in a standard fault, or more instances; `None` without that test.
+    needs_hardware: bool,
+    /// Whether a row of the table has it, alone or with other changes.
+    has_row: bool,
+    /// Whether its own row shows a price or more instances; `None` without such a row.
     has_price: Option<bool>,
 }
 
@@ -98,14 +101,14 @@ pub(super) fn suspects(search: &mut Search<'_>) -> Result<Vec<Found>, StudyError
     Ok(all.into_iter().unique_by(path).collect())
 }
 
-/// Repeats the whole run with the first suspects, and gives the incident of the SLO at stake those that end it. One that is
-/// among the `fixes` keeps the amount and the runs that it has in their table.
+/// Repeats the whole run with the first suspects, and gives the incident of the SLO at stake those that end it. If there is a table
+/// of fixes, the first setting is that of one of its `rows`, where its price stands, and keeps the amount and the runs of that row.
 pub(super) fn name_settings(
     diagnosis: &mut Diagnosis,
     (bench, loaded): (&Bench<'_>, &Loaded),
     (today, cost): (&Outcome<'_>, RunCost),
     suspects: &[Found],
-    fixes: &[Entry<'_>],
+    rows: Option<&[&Entry<'_>]>,
 ) -> Result<(), StudyError> {
     let shown = today.judgement.shown();
     let Some((slo, before)) = at_stake(&shown).and_then(|it| Some((&it.objective, it.value.mean?)))
@@ -113,12 +116,13 @@ pub(super) fn name_settings(
         return Ok(());
     };
     let mut reruns = Vec::new();
-    for suspect in suspects.iter().take(MAX_NAMED) {
+    for (position, suspect) in suspects.iter().enumerate() {
         let own;
-        let fix = fixes.iter().find(|fix| suspect.moves_as(&fix.change));
+        let mut fixes = rows.into_iter().flatten();
+        let fix = fixes.find(|fix| suspect.moves_as(&fix.change));
         let (change, outcome) = match fix {
             Some(fix) => (&fix.change, fix.row.as_written()),
-            None if !reruns.is_empty() && !cost.is_cheap() => continue,
+            None if position >= MAX_REPEATED || !reruns.is_empty() && !cost.is_cheap() => continue,
             None => {
                 let effort = Effort::exactly(today.replications());
                 let sets = suspect.change.sets_without_luck();
@@ -134,15 +138,32 @@ pub(super) fn name_settings(
             gap_left: (value - slo.target) / (before - slo.target),
             holds: of_slos(outcome).holds(),
             gives_up_work: !lost_or_degraded(&today.variant, &outcome.variant).is_empty(),
-            has_price: fix.map(|fix| fix.does_harm() || fix.cure().price.instances > 0),
+            needs_hardware: suspect.hardware > 0.0,
+            has_row: fix.is_some()
+                || rows
+                    .into_iter()
+                    .flatten()
+                    .any(|row| row.change.includes(change)),
+            has_price: fix
+                .map(|fix| !fix.change.price.is_empty() || fix.cure().price.instances > 0),
         });
         reruns.extend(rerun.filter(Rerun::ends_it));
     }
+    // A change that rests on a guess gets no row, but may still show the cause.
+    let has_fix = reruns.iter().any(|it| it.holds && it.has_row);
+    reruns.retain(|it| {
+        rows.is_none() || has_fix || it.has_row || it.change.standing() == Standing::Guess
+    });
     // A setting that only trades the harm for another one is less likely to have caused it.
     let has_free = reruns.iter().any(|it| it.has_price == Some(false));
     reruns.sort_by_key(|it| {
         let is_worse = has_free && it.has_price == Some(true);
-        (!it.holds, it.gives_up_work || is_worse)
+        (
+            !it.has_row,
+            !it.holds,
+            it.needs_hardware,
+            it.gives_up_work || is_worse,
+        )
     });
     let incident = diagnosis.incidents.iter_mut().min_by_key(|incident| {
         let is_own = incident.workloads.contains(&slo.workload);
@@ -183,7 +204,7 @@ pub(super) fn find_setting(
     let budget = Budget { usual: 0, most: 0 };
     let suspects = suspects(&mut Search::new((&bench, loaded), &leads, &measure, budget))?;
     let today = (&today, RunCost::of(run));
-    name_settings(diagnosis, (&bench, loaded), today, &suspects, &[])
+    name_settings(diagnosis, (&bench, loaded), today, &suspects, None)
 }
 
 /// `None` unless the change gives one setting another value.

@@ -225,7 +225,7 @@ impl<'a> Question<'a> {
             (&trial.bench, loaded),
             (trial.today(), cost),
             &shortlist.suspects,
-            &shortlist.finalists,
+            Some(&shortlist.rows()),
         )?;
         if !shortlist.has_fix() && model.slo.period.is_none() {
             let lasting = lasting_trigger(diagnosis, run, &worst.objective);

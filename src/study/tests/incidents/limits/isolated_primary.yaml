@@ -17,4 +17,4 @@ faults:
 #> advice
 #+ services.ledger.replication.lag=1ms
 #+ slo={availability: 92%, groups: {ledger: {lost_writes: 1%}}}
-#= contains(diagnosis.incidents[0].limits[:3].join(' ', [path, value, side]), 'services.ledger.replication.ttl 30s high')
+#= diagnosis.incidents[0].limits[0] | contains([[path], rerun.along_with][], 'services.ledger.replication.ttl') && side == 'high'
