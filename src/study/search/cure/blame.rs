@@ -115,8 +115,9 @@ pub(super) fn name_settings(
     else {
         return Ok(());
     };
+    let further = of_rows(rows.unwrap_or_default(), suspects);
     let mut reruns = Vec::new();
-    for (position, suspect) in suspects.iter().enumerate() {
+    for (position, suspect) in suspects.iter().chain(&further).enumerate() {
         let own;
         let mut fixes = rows.into_iter().flatten();
         let fix = fixes.find(|fix| suspect.moves_as(&fix.change));
@@ -178,7 +179,24 @@ pub(super) fn name_settings(
     Ok(())
 }
 
-/// The same without a search for fixes.
+/// The settings in the table that the short runs have not made suspects. Hardware counts only if no row is enough without any.
+fn of_rows(rows: &[&Entry<'_>], suspects: &[Found]) -> Vec<Found> {
+    let needs_hardware = !rows
+        .iter()
+        .any(|row| row.is_enough() && row.hardware == 0.0);
+    let further = rows.iter().filter(|row| {
+        row.change.setting().is_some()
+            && (row.hardware == 0.0 || needs_hardware)
+            && !suspects.iter().any(|it| it.moves_as(&row.change))
+    });
+    Vec::from_iter(further.map(|row| Found {
+        change: row.change.clone(),
+        hardware: row.hardware,
+        ..Found::default()
+    }))
+}
+
+/// Names the settings without a search for fixes.
 pub(super) fn find_setting(
     diagnosis: &mut Diagnosis,
     (bench, loaded): (&Bench<'_>, &Loaded),
