@@ -64,6 +64,12 @@ impl FolderLock {
         folder.join(WORK).exists()
     }
 
+    /// The lock of a folder that is in use, so that its files can be judged as those of one run. An error shows when the
+    /// folder is written.
+    pub(crate) fn if_in_use(folder: &Path) -> Option<Self> {
+        Self::is_in_use(folder).then(|| Self::take(folder).ok())?
+    }
+
     /// Whether the folder has files of two runs, or not all of one, until the swap is completed.
     pub(crate) fn is_half_done(folder: &Path) -> bool {
         folder.join(WORK).join(JOURNAL).exists()

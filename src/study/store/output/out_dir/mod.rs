@@ -58,11 +58,13 @@ impl OutDir {
     /// [`StudyError::NotOurs`] where a file of the user would be replaced, [`StudyError::Output`] where
     /// nothing can be written.
     pub fn named(folder: &Path, planned: PlannedOutput) -> Result<Self, StudyError> {
+        let held = FolderLock::if_in_use(folder);
         let there = results_in(folder);
         if let Some(name) = blocked(folder, &there, &planned) {
             let path = folder.join(name);
             return Err(StudyError::NotOurs { path });
         }
+        drop(held);
         check_writable(folder)?;
         let note = displaced(&there, planned.kind).map(|command| {
             let shown = folder.display();
@@ -116,7 +118,10 @@ impl OutDir {
             note: None,
             ..self.clone()
         };
-        let has_finished = |folder: &Path| results_in(folder).iter().any(|it| it.is_finished);
+        let has_finished = |folder: &Path| {
+            let _held = FolderLock::if_in_use(folder);
+            results_in(folder).iter().any(|it| it.is_finished)
+        };
         if has_finished(&self.folder) {
             let beside = with_suffix(&self.folder, "partial");
             let mut candidates = (1..).map(|number| numbered(&beside, number));
@@ -253,6 +258,7 @@ fn displaced(there: &[ResultFiles], by: ResultKind) -> Option<&'static str> {
 
 /// Why the default folder is not used.
 fn why_taken(folder: &Path, planned: &PlannedOutput) -> Option<String> {
+    let _held = FolderLock::if_in_use(folder);
     let there = results_in(folder);
     let shown = folder.display();
     if let Some(name) = blocked(folder, &there, planned) {

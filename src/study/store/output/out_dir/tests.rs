@@ -182,3 +182,26 @@ fn an_unwritable_folder_is_detected_before_the_run() {
         assert_eq!(names(&files(dir.path())), ["file"]);
     }
 }
+
+/// The folder then has a table without the main file, which alone shows that stormglass wrote it.
+#[test]
+fn a_kill_while_files_are_moved_leaves_the_folder_to_the_same_command() {
+    let plan = || planned(Sweep, Path::new("e.yaml"));
+    let killed = || {
+        let dir = tempfile::tempdir().unwrap();
+        let work = dir.path().join("out/.stormglass");
+        let coming = OutDir::named(&work.join("new"), plan()).unwrap();
+        let new = coming.save(result(Sweep, "1", &[])).unwrap().names;
+        let journal = serde_json::json!({"gone": [], "new": new});
+        fs::write(work.join("plan.json"), journal.to_string()).unwrap();
+        fs::rename(work.join("new/sweep.csv"), dir.path().join("out/sweep.csv")).unwrap();
+        dir
+    };
+    for open in [OutDir::named, OutDir::default_or_next] {
+        let dir = killed();
+        let folder = dir.path().join("out");
+        let out_dir = open(&folder, plan()).unwrap();
+        assert_eq!(out_dir.folder(), folder);
+        assert_eq!(names(&files(&folder)), sorted(Sweep, &[]));
+    }
+}
