@@ -16,8 +16,10 @@ pub(super) struct Bottleneck<'a> {
     pub(super) fill: &'a Fill,
     /// Its utilization at today's peak.
     pub(super) busy: f64,
-    /// The load at which it is full.
+    /// The load at which it is full, with autoscalers at their maximum.
     pub(super) full_at: f64,
+    /// The same with the instances that run in each month.
+    full_at_by_month: &'a [f64],
     /// The months until it lacks the reserve.
     pub(super) months: Option<f64>,
     /// Whether the plan's runs gave that date.
@@ -35,9 +37,7 @@ pub(super) fn loss(record: &Review) -> Option<&'static str> {
 /// Whether the workloads have forecasts of their own, so that a load says something only together with its month.
 pub(super) fn is_mixed(record: &Review) -> bool {
     record.timeline.as_ref().is_some_and(|plan| {
-        plan.months
-            .iter()
-            .any(|month| month.capacity_today.is_some())
+        !plan.has_one_mix && plan.months.iter().any(|it| it.capacity_today.is_some())
     })
 }
 
@@ -99,6 +99,13 @@ fn adds_to(amount: &PurchasedAmount, fill: &Fill) -> bool {
 }
 
 impl Bottleneck<'_> {
+    /// The load at which it is full with the instances that run on its date, if these are fewer than the maximum.
+    pub(super) fn full_on_its_date(&self) -> Option<f64> {
+        let month = self.months.filter(|_| self.is_tested)?;
+        let load = self.full_at_by_month.get(month as usize).copied();
+        load.filter(|load| *load < self.full_at)
+    }
+
     /// Takes the month of its first purchase, or the first in which no plan was found because of it.
     fn date_by(&mut self, timeline: &PlanTimeline) {
         let bought = needed(timeline).find_map(|purchase| {
@@ -149,6 +156,7 @@ pub(super) fn all(record: &Review) -> Vec<Bottleneck<'_>> {
             fill,
             busy: words::busy_today(record, fill) / after.map_or(1.0, |after| after.left_today),
             full_at: after.map_or(fill.full_at, |after| after.full_at),
+            full_at_by_month: after.map_or(&[], |after| &after.full_at_by_month),
             months: after.map_or(fill.months, |after| after.months),
             is_tested: false,
             lacks_room: false,
@@ -174,12 +182,13 @@ pub(super) fn all(record: &Review) -> Vec<Bottleneck<'_>> {
     all
 }
 
-/// The first, unless an autoscaler can add so much to it that another one limits the capacity.
+/// The first, unless the capacity has so many more of its instances that another one limits it.
 pub(super) fn of_capacity(record: &Review) -> Option<Bottleneck<'_>> {
     let mut all = all(record).into_iter();
     let first = all.next()?;
     let scales = words::today(record, &first.fill.used.service).is_some_and(|it| it.min.is_some());
-    (!scales || all.all(|other| other.full_at >= first.full_at)).then_some(first)
+    let full_at = first.full_on_its_date().unwrap_or(first.full_at);
+    (!scales || all.all(|other| other.full_at >= full_at)).then_some(first)
 }
 
 /// The name of what has the first bottleneck.

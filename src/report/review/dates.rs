@@ -61,7 +61,12 @@ pub(super) fn reserve(record: &Review) -> &'static str {
 
 /// `the reserve runs out in Mar 2027`.
 pub(super) fn runs_out(record: &Review, months: f64) -> String {
-    format!("{} runs out {}", reserve(record), when(record, months))
+    let verb = if months > 0.0 {
+        "runs out"
+    } else {
+        "is already lacking"
+    };
+    format!("{} {verb} {}", reserve(record), when(record, months))
 }
 
 /// The load of each month that is budgeted; `None` without a forecast.

@@ -5,9 +5,11 @@ use super::{bottlenecks, dates};
 use crate::units::{only_if, seconds};
 use study::review::{Case, Review};
 
-/// The highest steady load that meets the SLOs, once a loss has been noticed and autoscalers have acted.
+/// The highest steady load that meets the SLOs, once a loss has been noticed.
 pub(super) struct Limit {
     pub(super) load: f64,
+    /// If that has only the instances that run today: the load with autoscalers at their maximum.
+    pub(super) scaled_out: Option<f64>,
     /// `one zone lost`; `None` with everything up.
     pub(super) loss: Option<String>,
     /// Whether it is only the highest load that was tried.
@@ -23,6 +25,7 @@ impl Limit {
         let is_open = headroom.is_open();
         Some(Self {
             load: headroom.limit()?,
+            scaled_out: None,
             loss: None,
             is_open,
             months: headroom.months.filter(|_| !is_open),
@@ -36,9 +39,11 @@ impl Limit {
             .plan
             .as_ref()
             .is_none_or(|plan| plan.survives.is_some());
+        let running = record.timeline.as_ref().and_then(|it| it.capacity_running);
         let mut limit = match words::main_loss(record).filter(|_| has_loss) {
             Some((loss, lost)) => Self {
-                load: loss.capacity,
+                load: running.unwrap_or(loss.capacity),
+                scaled_out: running.map(|_| loss.capacity),
                 loss: Some(lost),
                 is_open: false,
                 months: loss.months,
@@ -124,7 +129,7 @@ pub(super) fn transition(record: &Review) -> Option<String> {
     if let Some(case) = lacks_instances(record) {
         let outcome = recovery(record, case).map(|outcome| format!(" ({outcome})"));
         return Some(format!(
-            "The capacity needs autoscalers at their maximum. With the instances that run today, a lost {} breaks the SLOs{}.",
+            "With the instances that run today, a lost {} breaks the SLOs{}. With autoscalers at their maximum, it does not.",
             case.name(),
             outcome.unwrap_or_default()
         ));

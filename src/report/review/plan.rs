@@ -345,6 +345,8 @@ fn two_steps(record: &Review, ends: &review::Plan) -> PlanTimeline {
         fills: Vec::new(),
         warnings_of_risks: Vec::new(),
         without_savings: None,
+        capacity_running: None,
+        has_one_mix: true,
     }
 }
 

@@ -387,13 +387,19 @@ pub(super) fn capacity(record: &Review) -> Option<Tile> {
     let case = planned
         .as_ref()
         .map(|limit| format!(" with {}", limit.case()));
-    let scaled = words::has_autoscalers(record).then(|| "fully scaled out".to_owned());
+    let most = planned.as_ref().and_then(|limit| limit.scaled_out);
+    let scaled = words::has_autoscalers(record) && most.is_none();
+    let scaled = scaled.then(|| "fully scaled out".to_owned());
     let months = planned.as_ref().and_then(|limit| limit.months);
     let date = months.map(|left| dates::runs_out(record, left));
     let then = months.and_then(|left| {
         let month = record.timeline.as_ref()?.months.get(left as usize)?;
         let name = dates::month(record, left as usize);
-        Some(format!("{} in {name}'s mix", load(month.capacity_today?)))
+        let then = load(month.capacity_today?);
+        Some(match most {
+            Some(_) => format!("{then} with {name}'s instances"),
+            None => format!("{then} in {name}'s mix"),
+        })
     });
     let first = bottlenecks::of_capacity(record);
     let bottleneck = first
@@ -424,6 +430,7 @@ pub(super) fn capacity(record: &Review) -> Option<Tile> {
         value: planned.as_ref().map_or("none".to_owned(), Limit::text),
         notes: chain!(
             then,
+            most.map(|most| format!("{} fully scaled out", load(most))),
             bottleneck,
             basis,
             date,

@@ -1,5 +1,6 @@
 //! The deck of `stormglass review`, read back from its file.
 
+use crate::review_workloads::SHOP;
 use crate::support::{folder, read, stormglass};
 use flate2::bufread::DeflateDecoder;
 use itertools::Itertools;
@@ -8,18 +9,6 @@ use std::collections::BTreeMap;
 use std::io::read_to_string;
 use tempfile::TempDir;
 
-/// With an instance lost, `catalog` carries 100 requests a second, and `checkout` 10.
-const SHOP: &str = "
-currency: USD/month
-run: {duration: 20s, warmup: 2s}
-slo: {availability: 99%, latency: {p99: 2s}}
-services:
-  catalog: {instances: 2, price: 50, balancer: round_robin, discovery: health_check, endpoints: {get: [compute: 10ms]}}
-  checkout: {instances: 2, price: 50, balancer: round_robin, discovery: health_check, endpoints: {pay: [compute: 100ms]}}
-workloads:
-  browsers: {target: catalog.get, arrivals: {deterministic: {rate: 50/s}}}
-  buyers: {target: checkout.pay, arrivals: {deterministic: {rate: 3.4/s}}}
-";
 const MONTHS: &str = "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec";
 
 #[derive(Debug, Default)]
@@ -71,8 +60,14 @@ fn slide(xml: &str) -> Slide {
     slide
 }
 
+/// The shop with 50 and 3.4 requests a second.
 fn review(forecast: &str, options: &str) -> Reviewed {
-    let dir = folder(&[("m.yaml", SHOP), ("sales.csv", forecast)]);
+    review_with(forecast, options, |model| model)
+}
+
+fn review_with(forecast: &str, options: &str, change: impl Fn(String) -> String) -> Reviewed {
+    let model = change(SHOP.replace("40/s", "50/s").replace("3/s", "3.4/s"));
+    let dir = folder(&[("m.yaml", &model), ("sales.csv", forecast)]);
     let args = format!("review m.yaml --no-risks --effort 0.1 --start 2027-01 --out out {options}");
     let (terminal, _) = stormglass(dir.path(), &*args, 0);
     let bytes = std::fs::read(dir.path().join("out/review.pptx")).unwrap();
@@ -93,6 +88,20 @@ fn review(forecast: &str, options: &str) -> Reviewed {
         slides,
         charts,
     }
+}
+
+/// The values of the first line of any chart whose name has these words.
+fn series(found: &Reviewed, name: &str) -> Vec<f64> {
+    let texts = |line: Node<'_, '_>, part| {
+        let values = below(line, part).flat_map(|it| below(it, "v"));
+        Vec::from_iter(values.filter_map(|it| Some(it.text()?.to_owned())))
+    };
+    let values = found.charts.iter().find_map(|xml| {
+        let chart = Document::parse(xml).unwrap();
+        let line = below(chart.root(), "ser").find(|it| texts(*it, "tx").concat().contains(name));
+        line.map(|line| texts(line, "val"))
+    });
+    Vec::from_iter(values.expect(name).iter().map(|it| it.parse().unwrap()))
 }
 
 fn words(text: &str) -> impl Iterator<Item = &str> {
@@ -133,7 +142,13 @@ fn dates<'a>(found: &Reviewed, first: &'a str) -> BTreeMap<&'a str, Vec<String>>
         texts.extend(slide.others.clone());
     }
     for text in &texts {
-        for phrase in ["runs out in ", "exceeded in ", "missed in ", "of CPU in "] {
+        for phrase in [
+            "runs out in ",
+            "lacking in ",
+            "exceeded in ",
+            "missed in ",
+            "of CPU in ",
+        ] {
             let named = text.split(phrase).skip(1).map(|rest| rest[..8].to_owned());
             dates.entry(first).or_default().extend(named);
         }
@@ -183,16 +198,28 @@ fn a_changing_mix_has_one_date_too_and_a_line_for_each_workload() {
     );
     assert_eq!(dates["catalog"], [""; 0]);
 
-    let series = found.charts.iter().flat_map(|xml| {
-        let chart = Document::parse(xml).unwrap();
-        let each =
-            below(chart.root(), "val").map(|it| below(it, "v").filter_map(|v| v.text()).join(" "));
-        Vec::from_iter(each)
+    assert_eq!(series(&found, "Browsers"), [50.0, 41.0, 41.0, 33.0]);
+    assert_eq!(series(&found, "Buyers"), [3.4, 8.5, 8.5, 12.0]);
+}
+
+/// The autoscaler lets two instances of `catalog` carry up to 198 a second, but the one that a loss leaves carries 100. With the
+/// reserve, the demand is 65 × 1.1^5 = 105 in June. Fully scaled out, `catalog` would last all year.
+#[test]
+fn with_an_autoscaler_the_lines_cross_on_the_date_of_the_bottleneck() {
+    let scales = "{min: 2, max: 8, metrics: [{utilization: 90%}]}";
+    let found = review_with("", "--growth 10%/month --margin 30%", |model| {
+        let model = model.replace("checkout: {instances: 2", "checkout: {instances: 9");
+        model.replace("catalog: {", &format!("catalog: {{autoscale: {scales}, "))
     });
-    let series = Vec::from_iter(series);
-    for loads in ["50 41 41 33", "3.4 8.5 8.5 12"] {
-        assert!(series.iter().contains(&loads.to_owned()), "{series:?}");
-    }
+    let own = &dates(&found, "catalog")["catalog"];
+    assert!(own.iter().all(|it| it == "Jun 2027"), "{own:?}");
+    let demand = series(&found, "reserve");
+    let first_short = |name| {
+        let mut months = series(&found, name).into_iter().zip(&demand);
+        months.position(|(capacity, demand)| capacity < *demand)
+    };
+    assert_eq!(first_short("Today"), Some(5));
+    assert_eq!(first_short("with the plan"), None);
 }
 
 /// A forecast that begins at twice the model's load gets a warning.

@@ -5,7 +5,7 @@ use serde_json::Value;
 use tempfile::TempDir;
 
 /// An instance of `catalog` carries 100 requests a second, and one of `checkout` 10.
-const SHOP: &str = "
+pub(crate) const SHOP: &str = "
 currency: USD/month
 run: {duration: 20s, warmup: 2s}
 slo: {availability: 99%, latency: {p99: 2s}}

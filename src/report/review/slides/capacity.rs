@@ -66,7 +66,11 @@ pub(crate) fn utilization(record: &Review, most: usize) -> Option<Slide> {
             }),
             Cell::plain(kind).with_detail(scaled.unwrap_or_default()),
             utilized(found.busy),
-            Cell::plain(load(found.full_at)),
+            match found.full_on_its_date() {
+                Some(rate) => Cell::plain(load(rate))
+                    .with_detail("with the instances of that month".to_owned()),
+                None => Cell::plain(load(found.full_at)),
+            },
             Cell::plain(date.unwrap_or(never.to_owned()))
                 .with_detail(only_if(found.lacks_room, "no room for more instances").to_owned()),
         ])
@@ -108,9 +112,9 @@ pub(crate) fn utilization(record: &Review, most: usize) -> Option<Slide> {
         .or(Limit::all_up(record));
     let limit = limit
         .filter(|limit| !limit.is_open && !is_mixed)
-        .map(|limit| limit.load);
+        .map(|limit| limit.scaled_out.unwrap_or(limit.load));
     let method = "Each row is the fullest resource of a service. Its utilization was measured at one load, and is extrapolated in \
-        proportion to the load, with autoscalers at their maximum and without what its worst loss takes. Cells are yellow from 70 %, where queueing delay rises \
+        proportion to the load, without what its worst loss takes. Autoscalers are at their maximum, unless a row says otherwise. Cells are yellow from 70 %, where queueing delay rises \
         steeply, and red from 100 %. The date is the first month in which a resource lacks the reserve, so the plan buys for it then. \
         If the plan buys nothing for it, the date is extrapolated.";
     let lowest = all
@@ -252,7 +256,7 @@ pub(crate) fn default_limit(record: &Review) -> Option<String> {
         .first()?;
     (limit.harm().is_none() && !is_stated(record, limit)).then(|| {
         format!(
-            "The capacity rests on a default limit, and not on an SLO: {} {}.",
+            "The capacity ends where {} passes {}, as the model has no SLO for that.",
             words::metric(limit),
             target(limit.target, limit.unit)
         )

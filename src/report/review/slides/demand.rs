@@ -40,6 +40,9 @@ pub(crate) fn slide(record: &Review) -> Option<Slide> {
     // Older versions measured the capacity after a loss before autoscalers act.
     let scaled = match record.timeline.as_ref() {
         _ if !words::has_autoscalers(record) => "",
+        Some(timeline) if timeline.capacity_running.is_some() => {
+            ", before autoscalers react to the loss"
+        }
         Some(_) => ", with autoscalers at their maximum",
         None => "; with everything up, autoscalers are at their maximum",
     };
@@ -49,7 +52,6 @@ pub(crate) fn slide(record: &Review) -> Option<Slide> {
         .and(dates::forecast(record))
         .map(|text| capital(&text) + ".");
     let sooner = limit::lacks_instances(record).and_then(|_| limit::transition(record));
-    let sooner = sooner.or_else(|| before_autoscalers_act(record, limits.first()?));
     let notes = chain!(
         forecast,
         sooner,
@@ -61,18 +63,6 @@ pub(crate) fn slide(record: &Review) -> Option<Slide> {
             .with_method(METHOD)
             .shown_if(!limits.is_empty()),
     )
-}
-
-/// Why the reserve runs out while the demand is still below the capacity.
-fn before_autoscalers_act(record: &Review, limit: &Limit) -> Option<String> {
-    let timeline = record.timeline.as_ref()?;
-    let month = timeline.months.get(limit.months? as usize)?;
-    let is_below =
-        month.load * (1.0 + timeline.margin) < month.capacity_today.unwrap_or(limit.load);
-    (is_below && limit.loss.is_some() && words::has_autoscalers(record)).then(|| {
-        "The reserve counts only the instances that run before autoscalers react to a loss."
-            .to_owned()
-    })
 }
 
 /// A line for each of several workloads. The smallest share one if the colours do not suffice.
@@ -167,12 +157,10 @@ fn by_month(record: &Review, loads: &[f64], limits: &[Limit]) -> MonthlyChart {
             capacities.collect(),
         ))
     });
-    let by_mix = record
-        .timeline
-        .as_ref()
-        .zip(limits.first())
-        .filter(|_| bottlenecks::is_mixed(record));
-    let by_mix = by_mix.map(|(timeline, limit)| {
+    let is_running = |limit: &Limit| limit.scaled_out.is_some();
+    let changes = |limit: &&Limit| bottlenecks::is_mixed(record) || is_running(limit);
+    let today = record.timeline.as_ref().zip(limits.first().filter(changes));
+    let today = today.map(|(timeline, limit)| {
         let each = timeline.months[..loads.len()]
             .iter()
             .map(|month| month.capacity_today.unwrap_or(f64::NAN));
@@ -185,10 +173,11 @@ fn by_month(record: &Review, loads: &[f64], limits: &[Limit]) -> MonthlyChart {
     });
     let levels = limits
         .iter()
-        .filter(|_| !bottlenecks::is_mixed(record))
         .zip([Color::Ochre, Color::Blue])
+        .filter(|(limit, _)| !changes(limit))
         .map(|(limit, color)| {
-            let name = format!("capacity, {}: {}", limit.case(), limit.text());
+            let scaled = only_if(is_running(&limits[0]), " and scaled out");
+            let name = format!("capacity, {}{scaled}: {}", limit.case(), limit.text());
             Series::new(&name, Look::Level, color, vec![limit.load; loads.len()])
         });
     let margin = record.timeline.as_ref().map(|it| it.margin);
@@ -204,7 +193,7 @@ fn by_month(record: &Review, loads: &[f64], limits: &[Limit]) -> MonthlyChart {
     MonthlyChart::new(
         record,
         "requests per second",
-        chain!(staircase, by_mix, levels, with_reserve, [demand]).collect(),
+        chain!(staircase, today, levels, with_reserve, [demand]).collect(),
     )
 }
 

@@ -38,6 +38,7 @@ struct GroupCounts {
     messages: u64,
     forced_writes: u64,
     acknowledged: u64,
+    acknowledged_in_warmup: u64,
     read_only: u64,
     /// The longest time from the loss of the primary to a write that failed as read-only.
     read_only_for: Duration,
@@ -102,6 +103,7 @@ impl GroupRecorder {
         match fact {
             GroupFact::Leads { .. } => self.end_leaderless(now, is_warm),
             GroupFact::Leaderless => (self.since, self.lost_at) = (Some(now), now),
+            GroupFact::Acknowledged if !is_warm => self.counts.acknowledged_in_warmup += 1,
             _ => {}
         }
         if !is_warm {
@@ -247,10 +249,8 @@ pub(super) fn kind() -> ComponentKind {
         .help("Acknowledged writes that a new primary lacks, including those of a split brain")
         .only("with `lag`", has_lag);
     t.share("lost_writes.share", Less, |g| {
-        (
-            g.counts.lost_writes,
-            g.counts.acknowledged.max(g.counts.lost_writes).max(1),
-        )
+        let all = g.counts.acknowledged + g.counts.acknowledged_in_warmup;
+        (g.counts.lost_writes, all.max(g.counts.lost_writes).max(1))
     })
     .named("lost_writes")
     .help("Their share of all acknowledged writes; 0 without any. Without `lag`, it is the share of `lost_writes.at_least`")
@@ -263,7 +263,7 @@ pub(super) fn kind() -> ComponentKind {
     ComponentKind {
         key: "groups",
         singular: "group",
-        about: "A replicated service after the warm-up; times are pooled over replications",
+        about: "A replicated service after the warm-up, but with all failovers and lost writes of the run; times are pooled over replications",
         rows: t.finish(),
         names: |parts| {
             let services = parts.model.replicated();

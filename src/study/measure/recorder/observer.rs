@@ -113,14 +113,14 @@ impl Observer for Recorder<'_> {
 
     fn failed_over(&mut self, _now: Instant, service: usize, lost_writes: u64) {
         let mut groups = self.groups.iter_mut();
-        if let Some((_, facts)) = groups.find(|(of, _)| *of == service && self.warm) {
+        if let Some((_, facts)) = groups.find(|(of, _)| *of == service) {
             facts.failed_over(lost_writes);
         }
     }
 
     fn old_primary_wrote(&mut self, now: Instant, service: usize) {
         let mut groups = self.groups.iter_mut();
-        if let Some((_, facts)) = groups.find(|(of, _)| *of == service && self.warm) {
+        if let Some((_, facts)) = groups.find(|(of, _)| *of == service) {
             facts.old_primary_wrote(now);
         }
     }

@@ -1,9 +1,10 @@
 //! Names the settings that decide an incident: those with whose other value its reruns end it.
 
 use super::change::{Change, Id, Lever, Prior, Standing};
+use super::found::Found;
 use super::leads::Leads;
 use super::screen::Screen;
-use super::search::{Budget, Found, Search};
+use super::search::{Budget, Search};
 use super::trade_offs::lost_or_degraded;
 use super::trial::Entry;
 use crate::StudyError;

@@ -2,9 +2,9 @@
 
 use super::change::Change;
 use super::choose::{Finalist, choose};
+use super::found::Found;
 use super::other_faults::OtherFaults;
 use super::price::Hardware;
-use super::search::Found;
 use super::trade_offs::{lost_or_degraded, measured};
 use crate::StudyError;
 use crate::trials::bench::Bench;

@@ -1,8 +1,8 @@
 //! The short run on which a search tries its candidates: the incidents of a model, without the quiet time around them.
 
 use super::change::Change;
+use super::found;
 use super::leads::Leads;
-use super::search;
 use crate::StudyError;
 use crate::diagnosis::content::diagnosis::{Diagnosis, Reason, Symptom};
 use crate::diagnosis::content::fix_table::Stress;
@@ -109,10 +109,10 @@ impl<'a> Screen<'a> {
     }
 
     /// `None` if the model is not valid with these changes.
-    pub(super) fn outcome(&self, sets: &[Set]) -> Result<Option<search::Outcome>, StudyError> {
+    pub(super) fn outcome(&self, sets: &[Set]) -> Result<Option<found::Outcome>, StudyError> {
         let score = |changed: &Outcome<'_>| {
             let loss = per(loss(&changed.variant), loss(&self.today.variant)).unwrap_or(1.0);
-            search::Outcome {
+            found::Outcome {
                 // The distance from a strict SLO hardly shows that half of the failures are gone.
                 harm: changed.judgement.harm() * f64::midpoint(1.0, loss.min(1.0)),
                 loss,

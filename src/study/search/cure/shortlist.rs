@@ -1,8 +1,8 @@
 //! Proposes the finalists among what a search has found, and picks the rows of the table from their ranking.
 
 use super::change::{Change, Id, Lever, Prior};
+use super::found::Found;
 use super::screen::Screen;
-use super::search::Found;
 use super::trial::{Entry, Trial};
 use crate::StudyError;
 use crate::diagnosis::{Cure, CureOutcome, CureSearch, Effort};
@@ -173,13 +173,23 @@ impl<'a> Shortlist<'a> {
     }
 
     /// Lets the fixes that meet the SLOs go first unless they have a risk. One that needs a faster platform is the last of those
-    /// without a risk, if another one has no price at all.
+    /// without a risk, if another one has no price at all. Of tied fixes, one that makes a standard fault worse is the later.
     pub(super) fn demote_harmful(&mut self) {
         let count = self.finalists.iter().rposition(Entry::is_enough);
         let leading = &mut self.finalists[..count.map_or(0, |last| last + 1)];
         let has_better = leading.iter().any(|fix| {
             fix.is_enough() && !fix.change.is_cut() && fix.cure().fix.drawbacks.is_empty()
         });
+        for mut at in 1..leading.len() {
+            while let [.., before, fix] = &leading[..=at]
+                && before.price.is_some()
+                && (fix.is_enough() && fix.hardware == 0.0 && fix.change.price.is_empty())
+                && fix.is_tied_with(before)
+            {
+                leading.swap(at, at - 1);
+                at -= 1;
+            }
+        }
         leading.sort_by_key(|fix| has_better && fix.change.is_cut());
         leading.sort_by(|a, b| a.risk().total_cmp(&b.risk()));
     }

@@ -3,10 +3,10 @@
 use super::change::{Caveat, Change, Id, Lever, Standing};
 use super::choose::Finalist;
 use super::fixer::Fixer;
+use super::found::Found;
 use super::ladder::HELPS;
 use super::price::Hardware;
 use super::screen::Screen;
-use super::search::Found;
 use super::trade_offs::{self, Scaling};
 use crate::StudyError;
 use crate::diagnosis::content::fix_table::{FixRow, Stress};

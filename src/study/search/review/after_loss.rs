@@ -26,6 +26,9 @@ const MAX_WATCHED: Duration = Duration::from_secs(20 * 60);
 const WINDOW: Duration = Duration::from_secs(5);
 /// The most losses of one kind whose outages are compared, the hardest first.
 const MAX_OUTAGES: usize = 8;
+/// If no load was too much with everything up, a loss gets a capacity only if the utilization law expects one below this multiple
+/// of the highest load that was tried.
+const BEYOND_OPEN_CAPACITY: f64 = 2.0;
 
 /// The capacity while an instance or a zone is down.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
@@ -94,7 +97,8 @@ pub(super) fn capacities(
                 continue;
             }
         }
-        if let Some(loss) = hardest(&model, place, usage, &[]).filter(|_| !headroom.is_open()) {
+        let has_limit = !headroom.is_open() || by_law < BEYOND_OPEN_CAPACITY * limit;
+        if let Some(loss) = hardest(&model, place, usage, &[]).filter(|_| has_limit) {
             add(
                 loss.to_string(),
                 capacity_without(setup, &[], Some(&loss), [expected, by_law])?,

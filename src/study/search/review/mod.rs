@@ -23,6 +23,7 @@ mod needs;
 mod outlook;
 mod overload;
 mod plan;
+mod planned_capacity;
 mod planner;
 mod profile;
 mod proposal;
@@ -133,7 +134,7 @@ pub fn review(
         has_objectives: !setup.is_derived,
         workloads: workloads(&calm)?,
         nodes: nodes(&calm),
-        needs: needs::Bill::new(&setup).needs([(MonthLoad::today(&setup), &[]); 2]),
+        needs: setup.needs([(MonthLoad::today(&setup), &[]); 2]),
         system: run.topology.clone(),
         assumptions: Ranges::untried(&[Assumed::new(template, file.sets, loaded)]),
         seed: loaded.model.run.seed,
@@ -284,7 +285,9 @@ fn add_plan<'a>(
     let gauge = record
         .headroom
         .iter()
-        .any(|today| !today.is_open())
+        .any(|today| {
+            !today.is_open() || planner.loss.is_some() && today.without_instance().is_some()
+        })
         .then_some(gauge);
     let mut summary = planner.summary(gauge)?;
     if let Some(row) = record
@@ -317,32 +320,16 @@ fn add_plan<'a>(
     }
     if let Some((gauge, today)) = gauge.zip(record.headroom.as_ref()) {
         let today = after_loss::planned_for(planner.loss, today);
-        for (month, capacity) in timeline
-            .months
-            .iter_mut()
-            .zip(planner.capacities(gauge, today)?)
-        {
-            month.capacity = capacity;
-        }
-        let saving = timeline.savings.iter().map(|saving| saving.first);
-        if let Some(month) = saving.filter(|month| *month < timeline.budgeted()).max() {
-            let load = demand[month];
-            let capacity = planner.capacity_of(gauge, (load, &planner.sets(load)), today)?;
-            timeline.without_savings = capacity.map(|capacity| (month, capacity));
-        }
-        let mixed = demand.iter().filter(|_| planner.is_mixed());
-        for (month, load) in timeline.months.iter_mut().zip(mixed) {
-            month.capacity_today = planner.capacity_of(gauge, (*load, &[]), today)?;
-        }
+        planner.add_capacities(&mut timeline, gauge, today)?;
     }
     (record.plan, record.timeline) = (Some(summary), Some(timeline));
-    record.needs = planner.bill().needs([
+    record.needs = planner.setup.needs([
         (planner.demand[0], &planner.system(0)),
         (horizon, &planner.system(last)),
     ]);
     record.advice = proposal::advice(
         setup.file,
-        &planner.bill().priced(&planner.sets_of(|_| true)),
+        &planner.setup.with_prices(&planner.sets_of(|_| true)),
     );
     if let Some(day) = &mut record.day {
         day.ramp_with_plan.clone_from(&planner.ramp);

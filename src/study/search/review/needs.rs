@@ -63,25 +63,13 @@ impl Footprint {
     }
 }
 
-/// Tells what a changed system costs.
-pub(super) struct Bill<'a> {
-    setup: &'a Setup<'a>,
-}
-
-impl<'a> Bill<'a> {
-    pub(super) fn new(setup: &'a Setup<'a>) -> Self {
-        Self { setup }
-    }
-
-    fn today(&self) -> MonthLoad<'a> {
-        MonthLoad::today(self.setup)
-    }
-
+/// What a changed system costs.
+impl Setup<'_> {
     /// The hardware that some changes add, with autoscalers at their maximum.
-    pub(super) fn hardware(&self, sets: &[Set]) -> Price {
-        let changed = self.setup.model(sets);
+    pub(super) fn added_hardware(&self, sets: &[Set]) -> Price {
+        let changed = self.model(sets);
         changed
-            .map(|model| Hardware::between(self.setup.own, &model).price)
+            .map(|model| Hardware::between(self.own, &model).price)
             .unwrap_or_default()
     }
 
@@ -97,36 +85,36 @@ impl<'a> Bill<'a> {
                 .sum::<u32>()
         };
         Price {
-            instances: instances(load, sets).saturating_sub(instances(self.today(), &[])),
-            cost: self.added((self.today(), &[]), (load, sets)),
-            ..self.hardware(sets)
+            instances: instances(load, sets).saturating_sub(instances(MonthLoad::today(self), &[])),
+            cost: self.added_cost((MonthLoad::today(self), &[]), (load, sets)),
+            ..self.added_hardware(sets)
         }
     }
 
     /// The cost of all that runs and has a price; `None` if nothing has one, or something without one grows.
-    pub(super) fn total(&self, load: MonthLoad<'_>, sets: &[Set]) -> Option<f64> {
+    pub(super) fn cost(&self, load: MonthLoad<'_>, sets: &[Set]) -> Option<f64> {
         let today = self
-            .footprints(self.today(), &[])
+            .footprints(MonthLoad::today(self), &[])
             .into_iter()
             .filter_map(|(.., footprint)| footprint.running_cost);
-        Some(today.sum::<f64>() + self.added((self.today(), &[]), (load, sets))?)
+        Some(today.sum::<f64>() + self.added_cost((MonthLoad::today(self), &[]), (load, sets))?)
             .filter(|sum| *sum > 0.0)
     }
 
     /// How much more one system costs than another; `None` if it has more of something without a price.
-    pub(super) fn added(
+    pub(super) fn added_cost(
         &self,
         before: (MonthLoad<'_>, &[Set]),
         after: (MonthLoad<'_>, &[Set]),
     ) -> Option<f64> {
-        self.added_by_name(before, after)
+        self.added_cost_by_name(before, after)
             .into_iter()
             .map(|(_, cost)| cost)
             .sum()
     }
 
     /// The same for each service and zone.
-    pub(super) fn added_by_name(
+    pub(super) fn added_cost_by_name(
         &self,
         before: (MonthLoad<'_>, &[Set]),
         after: (MonthLoad<'_>, &[Set]),
@@ -150,7 +138,7 @@ impl<'a> Bill<'a> {
     /// The needs now and at the horizon.
     pub(super) fn needs(&self, stages: [(MonthLoad<'_>, &[Set]); 2]) -> Vec<Need> {
         let [now, horizon] = stages.map(|(load, sets)| self.footprints(load, sets));
-        let each = itertools::izip!(self.footprints(self.today(), &[]), now, horizon);
+        let each = itertools::izip!(self.footprints(MonthLoad::today(self), &[]), now, horizon);
         each.map(|((name, is_zone, today), (.., now), (.., horizon))| Need {
             name,
             is_zone,
@@ -162,19 +150,19 @@ impl<'a> Bill<'a> {
     }
 
     /// Some changes, and the new prices of the machines that they enlarge.
-    pub(super) fn priced(&self, sets: &[Set]) -> Vec<Set> {
-        let prices =
-            self.footprints(self.today(), &[])
-                .into_iter()
-                .filter_map(|(name, is_zone, today)| {
-                    let owner = owner(&name, is_zone);
-                    let (path, added) = (
-                        format!("{owner}.price"),
-                        self.surcharge(&owner, today.count, sets),
-                    );
-                    let price = number(&self.setup.own.sources.value(&path)?)?;
-                    (added > 0.0).then(|| Set::new(path, significant(price + added, 6).to_string()))
-                });
+    pub(super) fn with_prices(&self, sets: &[Set]) -> Vec<Set> {
+        let prices = self
+            .footprints(MonthLoad::today(self), &[])
+            .into_iter()
+            .filter_map(|(name, is_zone, today)| {
+                let owner = owner(&name, is_zone);
+                let (path, added) = (
+                    format!("{owner}.price"),
+                    self.surcharge(&owner, today.count, sets),
+                );
+                let price = number(&self.own.sources.value(&path)?)?;
+                (added > 0.0).then(|| Set::new(path, significant(price + added, 6).to_string()))
+            });
         sets.iter().cloned().chain(prices).collect()
     }
 
@@ -182,14 +170,16 @@ impl<'a> Bill<'a> {
     fn surcharge(&self, owner: &str, count: u32, sets: &[Set]) -> f64 {
         let sizes = ["cores", "workers", "memory"].map(|key| format!("{owner}.{key}"));
         let larger = Vec::from_iter(sets.iter().filter(|set| sizes.contains(&set.path)).cloned());
-        let added = larger.first().and_then(|_| self.hardware(&larger).cost);
+        let added = larger
+            .first()
+            .and_then(|_| self.added_hardware(&larger).cost);
         added.map_or(0.0, |added| added / f64::from(count))
     }
 
     /// The services, and then the zones whose nodes have a size, each with its name and whether it is a zone.
     fn footprints(&self, load: MonthLoad<'_>, sets: &[Set]) -> Vec<(String, bool, Footprint)> {
-        let (setup, today) = (self.setup, &self.setup.model);
-        let changed = sets.first().and_then(|_| setup.model(sets));
+        let today = &self.model;
+        let changed = sets.first().and_then(|_| self.model(sets));
         let model = load
             .setup
             .settled(changed.unwrap_or_else(|| today.clone()), load.factor);
@@ -212,7 +202,7 @@ impl<'a> Bill<'a> {
             .filter(|(id, _)| !today.is_external(*id))
             .map(|(id, service)| {
                 // On nodes of a stated size, the nodes are what is paid for.
-                let each = price(setup.own, service).or(today.needs_room(id).then_some(0.0));
+                let each = price(self.own, service).or(today.needs_room(id).then_some(0.0));
                 footprint(&service.name, false, each, of_service, id)
             });
         let zones = today

@@ -8,7 +8,8 @@ use super::timeline::{FillAfterLoss, PlannedWorkload};
 use super::{Fill, Headroom, ReviewPlan};
 use crate::StudyError;
 use crate::search::rounded;
-use crate::search::size::{Demand, Survive};
+use crate::search::size::{Supply, Survive};
+use model::Model;
 
 impl Planner<'_> {
     /// All that have a rate.
@@ -39,18 +40,27 @@ impl Planner<'_> {
             setup.valid(&setup.at(1.0, &[]))?,
             setup.scaled_out(1.0, &[])?,
         );
+        let scales = self.loss.is_some() && plan.is_dated();
+        let months = self.demand.iter().filter(|_| scales);
+        let running = months.map(|load| load.setup.settled(setup.model.clone(), load.factor));
+        let running = Vec::from_iter(running);
         let each = fills.iter().map(|fill| {
-            let is_spared = self
-                .spared
+            let supply = Supply::of(&scaled_out, &fill.used);
+            // What the loss leaves of it in one model, as a share of all that another has.
+            let left = |model: &Model, of: &Model| {
+                supply.map_or(1.0, |it| {
+                    it.amount(model, self.loss_of(it)) / it.amount(of, None)
+                })
+            };
+            let most = left(&scaled_out, &scaled_out);
+            let by_month = running
                 .iter()
-                .any(|id| today.services[*id].name == fill.used.service);
-            let loss = self.loss.filter(|_| !is_spared);
-            let [left_today, left] =
-                [&today, &scaled_out].map(|model| Demand::left(model, &fill.used, loss));
+                .map(|it| left(it, &scaled_out) * fill.full_at);
             FillAfterLoss {
-                full_at: left * fill.full_at,
-                left_today,
-                months: self.months_until_full(fill, left / (1.0 + self.margin), plan),
+                full_at: most * fill.full_at,
+                full_at_by_month: by_month.collect(),
+                left_today: left(&today, &today),
+                months: self.months_until_full(fill, most / (1.0 + self.margin), plan),
             }
         });
         Ok(each.collect())

@@ -1,24 +1,17 @@
-//! The first and the last month of the plan, and the capacity of a planned system.
+//! The first and the last month of the plan.
 
 use super::LoadRow;
-use super::after_loss::{capacity_without, expected_capacity, hardest};
 use super::gauges::OfCapacity;
 use super::mix::MonthLoad;
 use super::planner::Planner;
 use super::proposal::{Kind, Proposal};
 use crate::StudyError;
-use crate::measure::exhausted::{QUEUEING, SATURATED};
 use crate::search::advice::{Settings, settings};
 use crate::search::cure::{Change, listed};
-use crate::search::rounded;
-use crate::search::size::{Supply, Survive, Trial};
+use crate::search::size::{Survive, Trial};
 use crate::trials::quantity::significant;
-use model::Set;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-
-/// A search for a capacity begins at no more than this multiple of the planned load: runs beyond the capacity cost most.
-const MAX_EXPECTED: f64 = 2.0;
 
 /// What has to be bought now and until the horizon. Its costs are those of the instances that run at the peak, before any `savings`.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
@@ -77,15 +70,6 @@ pub struct Saving {
     pub setting: String,
 }
 
-/// The measured capacity of some hardware in a mix.
-pub(super) struct KnownCapacity {
-    hardware: Vec<Set>,
-    mix: Vec<f64>,
-    capacity: Option<f64>,
-    /// The resource that explains it, and its utilization at that load.
-    bottleneck: Option<(Supply, f64)>,
-}
-
 impl<'a> Planner<'a> {
     /// The recommendation for the horizon; `None` if nothing is needed, or nothing helps.
     pub(super) fn proposal(&self) -> Result<Option<Proposal>, StudyError> {
@@ -110,7 +94,7 @@ impl<'a> Planner<'a> {
 
     /// The plan without its `check`. A system without any limit has no `gauge`.
     pub(super) fn summary(&self, gauge: Option<&OfCapacity<'_>>) -> Result<Plan, StudyError> {
-        let (bill, now) = (self.bill(), self.demand[0]);
+        let (setup, now) = (self.setup, self.demand[0]);
         let milestone = |lower: Option<MonthLoad<'a>>, load: MonthLoad<'a>| {
             let (sets, obstacle) = (self.sets(load), self.obstacle(load).cloned());
             let gauge = gauge.filter(|_| obstacle.is_none() && !sets.is_empty());
@@ -118,10 +102,10 @@ impl<'a> Planner<'a> {
                 load: significant(load.rate(), 4),
                 changes: self.clauses(None, load)?,
                 further: self.clauses(lower, load)?,
-                settings: settings(&bill.priced(&sets)),
+                settings: settings(&setup.with_prices(&sets)),
                 holds: obstacle.is_none(),
                 obstacle,
-                cost: bill.total(load, &sets),
+                cost: setup.cost(load, &sets),
                 capacity: gauge.map_or(Ok(None), |gauge| {
                     self.capacity_after_loss(gauge, (load, &sets))
                 })?,
@@ -131,72 +115,11 @@ impl<'a> Planner<'a> {
         let horizon = milestone(Some(now), self.horizon())?;
         Ok(Plan {
             survives: self.loss,
-            cost_today: bill.total(self.today(), &[]),
+            cost_today: setup.cost(self.today(), &[]),
             now: milestone(None, now)?,
             horizon,
             check: None,
             savings: self.savings(),
         })
-    }
-
-    /// After the loss that the plan is for.
-    ///
-    /// It is measured once for each hardware and bottleneck. In another mix, it is the load at which that resource is as
-    /// utilized. If requests do not queue for it at the capacity, something else is the limit, and each mix is measured.
-    pub(super) fn capacity_after_loss(
-        &self,
-        gauge: &OfCapacity<'_>,
-        (load, sets): (MonthLoad<'a>, &[Set]),
-    ) -> Result<Option<f64>, StudyError> {
-        let hardware = self.hardware(sets);
-        let model = load.setup.scaled_out(load.factor, sets)?;
-        let fullest = self.fullest(load, &model);
-        let mut all = self.known_capacities.borrow_mut();
-        let known = all.iter().filter(|known| known.hardware == hardware);
-        if let Some(same) = known.clone().find(|known| known.mix == load.setup.mix) {
-            return Ok(same.capacity);
-        }
-        if let Some((supply, share)) = fullest
-            && let Some((_, limit)) = known
-                .filter_map(|known| known.bottleneck)
-                .find(|(own, _)| *own == supply)
-        {
-            return Ok(Some(rounded(load.rate() * limit / share)));
-        }
-        let capacity = self.capacity(gauge, (load, sets), self.loss)?;
-        let bottleneck = fullest
-            .zip(capacity)
-            .map(|((supply, share), capacity)| (supply, share * capacity / load.rate()));
-        all.push(KnownCapacity {
-            hardware,
-            mix: load.setup.mix.clone(),
-            capacity,
-            bottleneck: bottleneck.filter(|(_, limit)| *limit >= QUEUEING),
-        });
-        Ok(capacity)
-    }
-
-    /// The capacity of a system that was sized for a demand, in its mix and after the hardest loss of a kind.
-    pub(super) fn capacity(
-        &self,
-        gauge: &OfCapacity<'_>,
-        (load, sets): (MonthLoad<'a>, &[Set]),
-        loss: Option<Survive>,
-    ) -> Result<Option<f64>, StudyError> {
-        let (setup, usage) = (load.setup, self.usage(load));
-        let model = setup.scaled_out(load.factor, sets)?;
-        let by_law = expected_capacity(setup, usage, &model, loss);
-        let expected = by_law.min(MAX_EXPECTED * load.rate());
-        let lost = loss.and_then(|place| hardest(&model, place, usage, &self.spared));
-        if lost.is_some() || load.is_mixed() {
-            return Ok(Some(
-                capacity_without(setup, sets, lost.as_ref(), [expected, by_law])?.0,
-            ));
-        }
-        let Some(found) = gauge.near(expected, sets)? else {
-            return Ok(None);
-        };
-        let lower = setup.sustainable(found.value, by_law / SATURATED, sets, None)?;
-        Ok(lower.or(Some(found.value)))
     }
 }

@@ -6,7 +6,7 @@
 use super::after_loss::expected_capacity;
 use super::harms::only_missed_harms;
 use super::mix::{MonthLoad, merged};
-use super::plan::KnownCapacity;
+use super::planned_capacity::KnownCapacity;
 use super::proposal::Proposal;
 use super::ramp::Rise;
 use super::setup::Setup;
@@ -122,7 +122,7 @@ impl<'a> Planner<'a> {
         let helps = record
             .headroom
             .iter()
-            .any(|headroom| headroom.without_instance().is_some())
+            .any(|headroom| headroom.is_open() || headroom.without_instance().is_some())
             && spared.len() < services.len();
         if plan.survive.is_some() || !helps {
             return planned(plan.survive, Vec::new());
@@ -240,7 +240,7 @@ impl<'a> Planner<'a> {
         let system = self.setup.valid(&planned)?;
         let running = load.setup.settled(system.clone(), load.factor);
         let mut ahead = Vec::from_iter(rising.iter().copied().filter(|other| {
-            let fullest = self.fullest(*other, &running);
+            let fullest = self.utilizations(*other, &running).first().copied();
             load <= *other
                 && fullest.is_none_or(|(_, share)| share * (1.0 + self.margin) <= NEARLY_ALL)
                 && other.setup.settled(system.clone(), other.factor) == running
@@ -271,17 +271,19 @@ impl<'a> Planner<'a> {
         }
     }
 
-    /// The resource that a demand fills most after the loss, with its utilization by the utilization law.
-    pub(super) fn fullest(&self, load: MonthLoad<'a>, model: &Model) -> Option<(Supply, f64)> {
+    /// The utilization of each resource at a demand after the loss, by the utilization law. The highest is first.
+    pub(super) fn utilizations(&self, load: MonthLoad<'a>, model: &Model) -> Vec<(Supply, f64)> {
         let usage = self.usage(load);
         let each = usage.busy.iter().filter_map(|&(supply, _)| {
-            let loss = self.loss.filter(|_| !self.spared.contains(&supply.service));
-            Some((
-                supply,
-                load.factor * usage.utilization(model, supply, loss)?,
-            ))
+            let share = usage.utilization(model, supply, self.loss_of(supply))?;
+            Some((supply, load.factor * share))
         });
-        each.max_by(|a, b| a.1.total_cmp(&b.1))
+        each.sorted_by(|a, b| b.1.total_cmp(&a.1)).collect()
+    }
+
+    /// The loss that the plan is for, unless a supply is spared.
+    pub(super) fn loss_of(&self, supply: Supply) -> Option<Survive> {
+        self.loss.filter(|_| !self.spared.contains(&supply.service))
     }
 
     /// Tests the instances that run at a demand, under that demand and the reserve.

@@ -1,7 +1,7 @@
 //! Turns what each demand needs into purchases with dates and costs.
 
 use super::mix::{MonthLoad, merged};
-use super::needs::{Bill, stated_cores};
+use super::needs::stated_cores;
 use super::planner::{Addition, Planner};
 use super::timeline::*;
 use super::{Review, ReviewPlan};
@@ -26,7 +26,7 @@ impl<'p> Planner<'p> {
         plan: &ReviewPlan,
         record: &Review,
     ) -> Result<PlanTimeline, StudyError> {
-        let (setup, bill) = (self.setup, self.bill());
+        let setup = self.setup;
         let misses = record.peak().is_some_and(|row| !row.cells[0].trial.holds);
         let (mut months, mut purchases, mut owned) = (Vec::new(), Vec::new(), Vec::<Item>::new());
         for (month, &load) in self.demand.iter().enumerate() {
@@ -38,9 +38,9 @@ impl<'p> Planner<'p> {
                     .map(|start| start.after(month as f64)),
                 load: rounded(load.rate()),
                 peak,
-                cost: bill.total(load, &system),
-                saved: bill
-                    .added((load, &self.sets(load)), (load, &system))
+                cost: setup.cost(load, &system),
+                saved: setup
+                    .added_cost((load, &self.sets(load)), (load, &system))
                     .map_or(0.0, f64::abs),
                 capacity: None,
                 capacity_today: None,
@@ -111,6 +111,8 @@ impl<'p> Planner<'p> {
                 .fills_after_loss(record.headroom.as_ref().map_or(&[], |it| &it.fills), plan)?,
             warnings_of_risks: Vec::new(),
             without_savings: None,
+            capacity_running: None,
+            has_one_mix: !self.is_mixed(),
             steps: self.steps()?,
             busiest: None,
             recovery: None,
@@ -137,10 +139,6 @@ impl<'p> Planner<'p> {
             .iter()
             .map(|group| group[0].words(&before, &after))
             .collect())
-    }
-
-    pub(super) fn bill(&self) -> Bill<'_> {
-        Bill::new(self.setup)
     }
 
     fn items(&self, load: MonthLoad<'p>) -> Vec<Item<'_>> {
@@ -186,7 +184,9 @@ impl<'p> Planner<'p> {
             last: None,
             change: item.words(&before, &after),
             amount: amount.filter(|amount| amount.to > amount.from),
-            cost: self.bill().added((load, &sets(owned)), (load, &sets(&all))),
+            cost: self
+                .setup
+                .added_cost((load, &sets(owned)), (load, &sets(&all))),
             reason: PurchaseReason::Growth,
             utilization: None,
         }))

@@ -2,7 +2,6 @@
 
 use super::chooser::{Chooser, Chosen, Doubt};
 use super::gauges::{OfCapacity, OfLostWork, OfOutages};
-use super::needs::Bill;
 use super::overload::Surge;
 use super::planner::Planner;
 use super::proposal::{Kind as Does, Proposal, Troubled, advice, merged, proposals};
@@ -152,7 +151,7 @@ impl<'a> Adviser<'a> {
             ..
         } = self.price_of_plan();
         record.together = Some(Together {
-            advice: Some(advice(setup.file, &Bill::new(setup).priced(&all))),
+            advice: Some(advice(setup.file, &setup.with_prices(&all))),
             peak: loads::row(setup, (peak, 1.0), &all)?,
             capacity: limited.map_or(Ok(None), |(planner, gauge)| {
                 planner.capacity(gauge, (planner.horizon(), &whole), None)
@@ -323,7 +322,7 @@ impl<'a> Adviser<'a> {
             against, change, ..
         }: &Chosen,
     ) -> bool {
-        let price = Bill::new(self.at_peak).hardware(&change.sets);
+        let price = self.at_peak.added_hardware(&change.sets);
         let adds_hardware =
             price.instances + price.nodes > 0 || price.cores + price.memory_mib > 0.0;
         *against != Concern::Capacity
@@ -333,21 +332,21 @@ impl<'a> Adviser<'a> {
     fn price_of_plan(&self) -> Price {
         match self.planned {
             Some((planner, _)) => planner
-                .bill()
+                .setup
                 .beyond_today(planner.horizon(), &planner.sets(planner.horizon())),
-            None => Bill::new(self.at_peak).hardware(&[]),
+            None => self.at_peak.added_hardware(&[]),
         }
     }
 
     fn recommendations(&self, chosen: &[Chosen]) -> Vec<Recommendation> {
-        let bill = Bill::new(self.at_peak);
         let plan = chosen.iter().filter(|one| one.against == Concern::Capacity);
         let cost = |count: usize| {
-            bill.hardware(&merged(
-                self.at_peak,
-                plan.clone().chain(&chosen[..count]).map(|one| &one.change),
-            ))
-            .cost
+            self.at_peak
+                .added_hardware(&merged(
+                    self.at_peak,
+                    plan.clone().chain(&chosen[..count]).map(|one| &one.change),
+                ))
+                .cost
         };
         let each = chosen.iter().enumerate().map(|(at, one)| {
             let (change, gain, is_plan) =
@@ -355,14 +354,15 @@ impl<'a> Adviser<'a> {
             let price = if is_plan {
                 self.price_of_plan()
             } else {
-                bill.hardware(&change.sets)
+                self.at_peak.added_hardware(&change.sets)
             };
             let added = cost(at)
                 .zip(cost(at + 1))
                 .map(|(before, with)| with - before);
-            let fix = change
-                .change
-                .fix(advice(self.at_peak.file, &bill.priced(&change.sets)));
+            let fix = change.change.fix(advice(
+                self.at_peak.file,
+                &self.at_peak.with_prices(&change.sets),
+            ));
             Recommendation {
                 against: one.against,
                 before: gain.before,

@@ -135,7 +135,7 @@ impl<'a> Planner<'a> {
                 .any(|new| new.path == old.path && number(&new.value) <= number(&old.value))
         };
         let [before, after] = [known, reductions]
-            .map(|sets| self.bill().total(load, &[&self.sets(load), sets].concat()));
+            .map(|sets| self.setup.cost(load, &[&self.sets(load), sets].concat()));
         reductions != known && known.iter().all(is_included) && (before.is_none() || after < before)
     }
 
@@ -157,7 +157,7 @@ impl<'a> Planner<'a> {
 
     /// All that is given back, each time from the amount of the month before.
     pub(super) fn dated_savings(&self) -> Vec<Purchase> {
-        let (bill, mut all, mut given) = (self.bill(), Vec::new(), Vec::<Set>::new());
+        let (setup, mut all, mut given) = (self.setup, Vec::new(), Vec::<Set>::new());
         for (month, reductions) in self.reductions.iter().enumerate() {
             let (load, bought) = (self.demand[month], self.sets(self.demand[month]));
             for set in reductions.iter().filter(|set| !given.contains(set)) {
@@ -185,7 +185,7 @@ impl<'a> Planner<'a> {
                 };
                 let [before, after] =
                     [&given, reductions].map(|sets| latest(bought.iter().chain(sets)));
-                let costs = bill.added_by_name((load, &before), (load, &after));
+                let costs = setup.added_cost_by_name((load, &before), (load, &after));
                 all.push(Purchase {
                     first: month,
                     last: None,

@@ -1,6 +1,5 @@
-//! The plan from month to month: what changes in each, and the capacity that this gives.
+//! The plan from month to month: what changes in each.
 
-use super::gauges::OfCapacity;
 use super::mix::MonthLoad;
 use super::needs::stated_cores;
 use super::planner::Planner;
@@ -9,12 +8,12 @@ use super::timeline::{PlanStep, PurchasedAmount, PurchasedUnit};
 use crate::StudyError;
 use crate::search::advice::latest;
 use itertools::Itertools;
-use model::{Model, Set};
+use model::Model;
 
-impl<'a> Planner<'a> {
+impl Planner<'_> {
     /// One for each month whose system differs from that of the month before.
     pub(super) fn steps(&self) -> Result<Vec<PlanStep>, StudyError> {
-        let (bill, mut steps) = (self.bill(), Vec::new());
+        let (setup, mut steps) = (self.setup, Vec::new());
         let (mut before, mut earlier) = (Vec::new(), None);
         for (month, &load) in self.demand.iter().enumerate() {
             let after = self.system(month);
@@ -37,7 +36,7 @@ impl<'a> Planner<'a> {
                     .setup
                     .model(&fixed)
                     .map_or_else(|| self.setup.valid(&before), Ok)?;
-                let costs = bill.added_by_name((load, &before), (load, &after));
+                let costs = setup.added_cost_by_name((load, &before), (load, &after));
                 let cost = |amount: &PurchasedAmount| match amount.unit {
                     // Instances may need the room of new nodes.
                     PurchasedUnit::Nodes | PurchasedUnit::NodeCores => f64::INFINITY,
@@ -50,7 +49,7 @@ impl<'a> Planner<'a> {
                 let amounts = amounts(&from, &self.setup.valid(&after)?).into_iter();
                 steps.push(PlanStep {
                     first: month,
-                    advice: advice(self.setup.file, &bill.priced(&after)),
+                    advice: advice(self.setup.file, &setup.with_prices(&after)),
                     amounts: amounts
                         .sorted_by(|a, b| cost(b).total_cmp(&cost(a)))
                         .collect(),
@@ -59,61 +58,12 @@ impl<'a> Planner<'a> {
                         .map(|fix| fix.change.words())
                         .chain(undone)
                         .collect(),
-                    cost: bill.added((load, &before), (load, &after)),
+                    cost: setup.added_cost((load, &before), (load, &after)),
                 });
             }
             (before, earlier) = (after, Some(load));
         }
         Ok(steps)
-    }
-
-    /// The changes that a capacity depends on. It is measured with autoscalers at their maximum, whatever their minimum is.
-    pub(super) fn hardware(&self, sets: &[Set]) -> Vec<Set> {
-        let autoscaled = self
-            .setup
-            .model
-            .services
-            .iter()
-            .filter(|service| service.autoscale.is_some());
-        let minimums = Vec::from_iter(autoscaled.flat_map(|service| {
-            ["instances", "autoscale.min"].map(|key| format!("services.{}.{key}", service.name))
-        }));
-        sets.iter()
-            .filter(|set| !minimums.contains(&set.path))
-            .cloned()
-            .collect()
-    }
-
-    /// By month, after the loss that the plan is for. `today` is the capacity without any change.
-    pub(super) fn capacities(
-        &self,
-        gauge: &OfCapacity<'_>,
-        today: Option<f64>,
-    ) -> Result<Vec<Option<f64>>, StudyError> {
-        // The last month of a system is usually its tightest, so that is where its capacity is measured.
-        let each = self.demand.iter().enumerate().rev().map(|(month, &load)| {
-            let system = self.system(month);
-            match self.obstacle(load) {
-                Some(_) => Ok(None),
-                None => self.capacity_of(gauge, (load, &system), today),
-            }
-        });
-        let mut by_month: Vec<_> = each.try_collect()?;
-        by_month.reverse();
-        Ok(by_month)
-    }
-
-    /// The same for one system.
-    pub(super) fn capacity_of(
-        &self,
-        gauge: &OfCapacity<'_>,
-        (load, sets): (MonthLoad<'a>, &[Set]),
-        today: Option<f64>,
-    ) -> Result<Option<f64>, StudyError> {
-        if self.hardware(sets).is_empty() && !load.is_mixed() {
-            return Ok(today);
-        }
-        self.capacity_after_loss(gauge, (load, sets))
     }
 }
 

@@ -54,6 +54,12 @@ pub struct PlanTimeline {
     /// The last month of the budget in which something is given back, and the `capacity` that it would have without any saving.
     #[serde(default)]
     pub without_savings: Option<(usize, f64)>,
+    /// Today's capacity after the loss with the instances that run at today's peak; null unless autoscalers can add to them.
+    #[serde(default)]
+    pub capacity_running: Option<f64>,
+    /// Whether all months have today's mix of the workloads. Folders before 0.5.0 say so by having no `capacity_today`.
+    #[serde(default)]
+    pub has_one_mix: bool,
     /// All that have a rate.
     #[serde(default)]
     pub workloads: Vec<PlannedWorkload>,
@@ -84,6 +90,9 @@ pub struct PlannedWorkload {
 pub struct FillAfterLoss {
     /// The load at which what is left of it is full, with autoscalers at their maximum.
     pub full_at: f64,
+    /// The same with the instances that today's autoscalers run in each month; empty without dates or a loss.
+    #[serde(default)]
+    pub full_at_by_month: Vec<f64>,
     /// The share of it that is left of the instances that run at today's peak.
     pub left_today: f64,
     /// The months until the demand and the reserve fill what is left.
@@ -157,10 +166,11 @@ pub struct PlannedMonth {
     /// What the cost would be higher if nothing of today's system had been given back.
     #[serde(default)]
     pub saved: f64,
-    /// The capacity after the loss that the plan `survives`, with autoscalers at their maximum; null if it is not known.
+    /// The capacity after the loss that the plan `survives`; null if it is not known. With a `capacity_running`, it has the
+    /// instances that run in this month, and otherwise autoscalers at their maximum.
     #[serde(default)]
     pub capacity: Option<f64>,
-    /// The same of today's system, if the mix of the workloads changes. Both are for the mix of this month, and may be derived from the runs of another.
+    /// The same of today's system, if the mix or these instances change. Both are for the mix of this month, and may be derived from the runs of another.
     #[serde(default)]
     pub capacity_today: Option<f64>,
     /// Whether the SLOs are met with the reserve, after the loss that the plan `survives`.

@@ -4,7 +4,7 @@ use super::Survive;
 use super::containers::node_cores;
 use super::supply::{Supply, Unit};
 use crate::measure::key::{Figure, Kind};
-use crate::record::bottleneck::{Bottleneck, Resource};
+use crate::record::bottleneck::Resource;
 use crate::search::bottleneck::resources;
 use crate::trials::variant::Variant;
 use clock::Duration;
@@ -110,13 +110,6 @@ impl Demand {
                 .for_each(|(all, own)| *all += weight * own);
         }
         Some(sum)
-    }
-
-    /// The share of a resource that the worst loss of a kind leaves.
-    pub(crate) fn left(model: &Model, used: &Bottleneck, loss: Option<Survive>) -> f64 {
-        Supply::of(model, used).map_or(1.0, |supply| {
-            supply.amount(model, loss) / supply.amount(model, None)
-        })
     }
 
     /// The utilization of a supply after the worst loss of a kind; `None` if it was not measured.

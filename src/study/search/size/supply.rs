@@ -35,7 +35,7 @@ pub(crate) fn scales_out(model: &Model, id: ServiceId) -> bool {
 
 impl Supply {
     /// `None` if nothing that can be bought relieves it.
-    pub(super) fn of(model: &Model, short: &Bottleneck) -> Option<Self> {
+    pub(crate) fn of(model: &Model, short: &Bottleneck) -> Option<Self> {
         let (id, service) = model
             .services
             .iter()
@@ -74,7 +74,7 @@ impl Supply {
     }
 
     /// How much of it the worst loss of a kind leaves. A loss that leaves nothing is no matter of size, and is ignored.
-    pub(super) fn amount(self, model: &Model, loss: Option<Survive>) -> f64 {
+    pub(crate) fn amount(self, model: &Model, loss: Option<Survive>) -> f64 {
         self.amount_after(model, loss, QUICK_MOVE)
     }
 
