@@ -396,10 +396,11 @@ pub(super) fn capacity(record: &Review) -> Option<Tile> {
         let month = record.timeline.as_ref()?.months.get(left as usize)?;
         let name = dates::month(record, left as usize);
         let then = load(month.capacity_today?);
-        Some(match most {
-            Some(_) => format!("{then} with {name}'s instances"),
-            None => format!("{then} in {name}'s mix"),
-        })
+        match most {
+            None => Some(format!("{then} in {name}'s mix")),
+            Some(_) if planned.as_ref()?.text() == then => None,
+            Some(_) => Some(format!("{then} with {name}'s instances")),
+        }
     });
     let first = bottlenecks::of_capacity(record);
     let bottleneck = first

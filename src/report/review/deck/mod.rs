@@ -177,7 +177,7 @@ fn chart<'a>(
 
 /// Large numbers side by side, and where the space below them begins.
 fn tiles<'a>(tiles: &[Tile]) -> (Vec<Shape<'a>>, f64) {
-    const NUMBER: f64 = 52.0;
+    const FIGURE_FONT_SIZE: f64 = 52.0;
     const MIN_NAME_SIZE: f64 = 20.0;
     let step = (WIDTH - 2.0 * MARGIN + GAP) / tiles.len().max(2) as f64;
     let texts = Vec::from_iter(tiles.iter().map(|tile| {
@@ -185,7 +185,7 @@ fn tiles<'a>(tiles: &[Tile]) -> (Vec<Shape<'a>>, f64) {
             .on_one_line(step - 3.0 * GAP, MIN_NAME_SIZE);
         let value = Paragraph {
             is_bold: true,
-            ..Paragraph::new(&tile.value, NUMBER, tile.tone)
+            ..Paragraph::new(&tile.value, FIGURE_FONT_SIZE, tile.tone)
         };
         let notes = Paragraph::new(tile.notes.first().map_or("", |it| it), LABEL, Tone::Faint);
         Text {
