@@ -16,10 +16,12 @@ const FILLERS: &str = "load traffic rate of in x workload workloads today";
 /// With one of these as its whole heading, a column has multiples of today's peak.
 const MULTIPLES: &str = "multiplier multiple factor faktor";
 /// A heading with a word that begins so is about something other than the demand, whatever its unit.
-const OTHERS: &str = "avg average mean median mittel durchschn moyen promedio 平均 actual previous prior last capacit kapazit 容量 \
-    limit headroom utili growth wachstum yoy mom change share ratio cost price revenue umsatz budget eur usd gbp user customer \
-    dau mau order instance pod replica node server core cpu latenc error headcount season index visitor session";
-/// An error names at most so many columns.
+const OTHER_FIGURES: &str = "avg average mean median mittel durchschn moyen promedio 平均 actual previous prior last capacit kapazit 容量 \
+    limit headroom utili growth wachstum yoy mom change share ratio cost revenue umsatz budget eur usd gbp dau mau instance pod \
+    replica node server cpu latenc error headcount season";
+/// The same, but workloads are also named after these things.
+const OTHER_THINGS: &str = "user customer visitor session order price index core";
+/// A message names at most so many columns.
 const MAX_NAMED: usize = 12;
 
 /// The columns that are read.
@@ -27,54 +29,61 @@ pub(super) struct Choice<'c, 'w> {
     /// Each with its workload.
     pub(super) parts: Vec<(&'w str, &'c Column<'c>)>,
     pub(super) total: Option<&'c Column<'c>>,
-    /// A warning for the columns of workloads that the user has not chosen.
-    pub(super) left_out: Option<String>,
 }
 
 impl Column<'_> {
-    /// Those that are no part of a unit.
-    fn words(&self) -> Vec<String> {
-        Unit::with_other_words(&self.heading.text).1
+    fn says(&self, list: &str) -> bool {
+        self.words.iter().any(|word| is_in(list, word))
     }
 
-    fn says(&self, list: &str) -> bool {
-        self.words().iter().any(|word| is_in(list, word))
+    /// Whether a word of its heading, outside of the names of these workloads, begins with one of the `stems`.
+    fn is_about(&self, stems: &str, workloads: &[&str]) -> bool {
+        let own = Vec::from_iter(workloads.iter().flat_map(|name| words(name)));
+        let mut others = self.words.iter().filter(|word| !own.contains(word));
+        others.any(|word| stems.split(' ').any(|stem| word.starts_with(stem)))
+    }
+
+    fn is_other_figure(&self, workloads: &[&str]) -> bool {
+        self.heading.text.contains('%') || self.is_about(OTHER_FIGURES, workloads)
     }
 
     fn is_rate(&self) -> bool {
-        Unit::of(&self.heading.text)
-            .period_s
-            .is_some_and(|seconds| seconds <= Self::LONGEST_PERIOD_S)
+        let period = self.unit.period_s;
+        period.is_some_and(|seconds| seconds <= Self::LONGEST_PERIOD_S)
+    }
+
+    /// A rate counts even without numbers, so that no other column is read in its place.
+    fn is_numeric(&self) -> bool {
+        self.numbers > 1 || self.is_rate()
+    }
+
+    fn names_one_of(&self, workloads: &[&str]) -> bool {
+        workload(&self.heading.text, workloads).is_some()
     }
 
     /// Whether its heading says more than that it is a demand.
     fn has_own_name(&self) -> bool {
-        !self.words().iter().all(|word| is_about_demand(word))
+        !self.words.iter().all(|word| is_about_demand(word))
+    }
+
+    /// Whether its heading may be that of a part of the demand.
+    fn is_named_part(&self) -> bool {
+        self.has_own_name() && !self.says(TOTAL)
     }
 
     fn is_clearly_demand(&self) -> bool {
-        self.is_rate() || self.has_multiples() || !self.words().is_empty() && !self.has_own_name()
+        self.is_rate() || self.has_multiples() || !self.words.is_empty() && !self.has_own_name()
     }
 
     pub(super) fn has_multiples(&self) -> bool {
-        let others = self
-            .words()
-            .into_iter()
-            .filter(|word| !is_about_demand(word));
-        others
-            .exactly_one()
-            .is_ok_and(|word| is_in(MULTIPLES, &word))
+        let others = self.words.iter().filter(|word| !is_about_demand(word));
+        others.exactly_one().is_ok_and(|it| is_in(MULTIPLES, it))
     }
 
-    /// Whether no word of its heading, outside of the names of these workloads, is about something else.
     pub(super) fn may_be_demand(&self, workloads: &[&str]) -> bool {
-        let own = Vec::from_iter(workloads.iter().flat_map(|name| words(name)));
-        let is_other =
-            |word: &String| !own.contains(word) && OTHERS.split(' ').any(|it| word.starts_with(it));
-        // A rate or a workload counts even without numbers, so that no other column is read in its place.
-        (self.has_numbers || self.is_rate() || workload(&self.heading.text, workloads).is_some())
-            && !self.words().iter().any(is_other)
-            && !self.heading.text.contains('%')
+        (self.is_numeric() || self.names_one_of(workloads))
+            && !self.is_other_figure(workloads)
+            && !self.is_about(OTHER_THINGS, workloads)
     }
 }
 
@@ -83,138 +92,117 @@ pub(super) fn choose<'c, 'w>(
     wanted: Wanted<'w>,
 ) -> Result<Choice<'c, 'w>, Error> {
     // The column of a model's only workload is the total.
-    let workloads = if wanted.workloads.len() > 1 {
-        wanted.workloads
-    } else {
-        &[]
+    let workloads = match wanted.workloads {
+        [_] => &[],
+        several => several,
     };
-    let numeric = Vec::from_iter(columns.iter().filter(|it| it.has_numbers || it.is_rate()));
+    let mut numeric = Vec::from_iter(columns.iter().filter(|it| it.is_numeric()));
     if numeric.is_empty() {
-        return Err(Error::new(
-            "the forecast has no numbers beside its months, other than percentages",
-        )
-        .help(EXAMPLE));
+        let why = "the forecast has no numbers beside its months, other than percentages";
+        return Err(Error::new(why).help(EXAMPLE));
     }
-    let mut rivals = Vec::from_iter(
-        columns
-            .iter()
-            .filter(|it| it.may_be_demand(wanted.workloads)),
-    );
+    let mut rivals = Vec::from_iter(columns);
+    rivals.retain(|it| it.may_be_demand(wanted.workloads));
     if let Some(name) = wanted.column.map(|name| name.trim().to_lowercase()) {
-        let partly = Vec::from_iter(
-            numeric
-                .iter()
-                .copied()
-                .filter(|it| it.name().to_lowercase().contains(&name)),
-        );
-        let whole = partly
-            .iter()
-            .copied()
-            .filter(|it| it.name().to_lowercase() == name)
-            .exactly_one()
-            .ok();
-        let numbered = columns.iter().find(|it| name.parse() == Ok(it.number));
-        if let Some(column) = whole
-            .or(numbered)
-            .or(partly.iter().copied().exactly_one().ok())
-        {
-            return Ok(Choice::of_one(column, &rivals, workloads));
-        } else if parts(&partly, workloads).len() < 2 {
-            return Err(ask(
-                format!(
-                    "the forecast does not have exactly one column {}",
-                    quoted(&name)
-                ),
-                &numeric,
-            ));
+        let named = called(&name, columns);
+        if let [column] = named[..] {
+            let mut parts = parts(&rivals, workloads);
+            parts.retain(|(_, part)| part.number == column.number);
+            let total = parts.is_empty().then_some(column);
+            return Ok(Choice { parts, total });
+        } else if parts(&named, workloads).len() < 2 {
+            let name = quoted(&name);
+            let why = format!("the forecast does not have exactly one column {name}");
+            return Err(ask(why, &numeric));
         }
-        rivals = partly;
+        (rivals, numeric) = (named.clone(), named);
     }
     if rivals.iter().any(|it| it.is_rate() && it.says(PEAK)) {
         rivals = beside_a_peak_rate(rivals, workloads);
     }
     let parts = parts(&rivals, workloads);
     if let Some((name, column)) = parts.iter().duplicates_by(|(name, _)| *name).next() {
-        let all = parts
-            .iter()
-            .take(MAX_NAMED)
-            .map(|(_, it)| quoted(&it.name()))
-            .join(", ");
-        let help =
-            format!("give `--demand-column` the words that the right ones have in common: {all}");
-        return Err(column
+        let all = listed(parts.iter().map(|(_, it)| quoted(&it.name())));
+        let error = column
             .heading
-            .wrong(&format!("is a second column of `{name}`"))
-            .help(help));
+            .wrong(&format!("is a second column of `{name}`"));
+        return Err(error.help(format!(
+            "give `--demand-column` the words that the right ones have in common: {all}"
+        )));
     }
-    rivals.retain(|it| parts.iter().all(|(_, part)| part.number != it.number));
-    if let Some(column) = unmatched(&rivals, &parts).filter(|_| !workloads.is_empty()) {
+    if let Some(column) = unmatched(&numeric, &rivals, &parts, workloads) {
         let names = workloads.iter().map(|it| quoted(it)).join(", ");
-        let help = format!(
+        let error = column.heading.wrong("matches no workload of the model");
+        return Err(error.help(format!(
             "name it after one of {names}, or remove it; `--demand-column` reads one column alone"
-        );
-        return Err(column
-            .heading
-            .wrong("matches no workload of the model")
-            .help(help));
+        )));
     }
-    rivals.retain(|it| {
-        parts.is_empty() || parts.len() < workloads.len() && (it.says(TOTAL) || !it.has_own_name())
-    });
+    // Beside the columns of workloads, a total is needed only for those that have none.
+    if !parts.is_empty() {
+        let is_needed = parts.len() < workloads.len();
+        rivals.retain(|it| is_needed && !it.is_named_part() && !is_among(&parts, it));
+    }
     let total = match rivals[..] {
         [] if !parts.is_empty() => None,
         [only] if numeric.len() == 1 || only.is_clearly_demand() => Some(only),
         [] | [_] => {
-            return Err(ask(
-                "no heading of the forecast clearly names the peak demand".to_owned(),
-                &numeric,
-            ));
+            let why = "no heading of the forecast clearly names the peak demand";
+            return Err(ask(why.to_owned(), &numeric));
         }
         _ => {
-            return Err(ask(
-                format!("{} columns of the forecast may be the demand", rivals.len()),
-                &rivals,
-            ));
+            let why = format!("{} columns of the forecast may be the demand", rivals.len());
+            return Err(ask(why, &rivals));
         }
     };
-    Ok(Choice {
-        parts,
-        total,
-        left_out: None,
-    })
+    Ok(Choice { parts, total })
 }
 
-impl<'c, 'w> Choice<'c, 'w> {
-    /// The column that the user has named.
-    fn of_one(column: &'c Column<'c>, rivals: &[&'c Column<'c>], workloads: &[&'w str]) -> Self {
-        let (own, others): (Vec<_>, Vec<_>) = parts(rivals, workloads)
-            .into_iter()
-            .partition(|(_, it)| it.number == column.number);
-        let others = others.iter().map(|(_, it)| quoted(&it.name())).join(", ");
-        let left_out = format!(
-            "the forecast was read without {others}, as `--demand-column` names another column"
-        );
-        Self {
-            total: own.is_empty().then_some(column),
-            parts: own,
-            left_out: (!others.is_empty()).then_some(left_out),
-        }
+impl Choice<'_, '_> {
+    /// A warning that names the other columns with a number.
+    pub(super) fn left_out(&self, columns: &[Column<'_>]) -> Option<String> {
+        let others = columns.iter().filter(|column| {
+            let is_total = self.total.is_some_and(|it| it.number == column.number);
+            column.numbers > 0 && !is_total && !is_among(&self.parts, column)
+        });
+        let names = listed(others.map(|it| match &*it.heading.text {
+            "" if it.is_row => format!("line {}", it.number),
+            "" => format!("column {}", it.number),
+            _ => quoted(&it.name()),
+        }));
+        (!names.is_empty()).then(|| format!("the forecast was read without the numbers of {names}"))
+    }
+}
+
+fn is_among(parts: &[(&str, &Column<'_>)], column: &Column<'_>) -> bool {
+    parts.iter().any(|(_, part)| part.number == column.number)
+}
+
+/// The column with this heading or number, or else all whose headings contain it. The `name` is in lower case.
+fn called<'c>(name: &str, columns: &'c [Column<'c>]) -> Vec<&'c Column<'c>> {
+    let mut partly = Vec::from_iter(columns);
+    partly.retain(|it| it.is_numeric() && it.name().to_lowercase().contains(name));
+    let whole = partly.iter().filter(|it| it.name().to_lowercase() == name);
+    let numbered = columns.iter().find(|it| name.parse() == Ok(it.number));
+    let only = whole.copied().exactly_one().ok().or(numbered);
+    only.map_or(partly, |column| vec![column])
+}
+
+fn listed(mut names: impl Iterator<Item = String>) -> String {
+    let shown = names.by_ref().take(MAX_NAMED).join(", ");
+    match names.count() {
+        0 => shown,
+        more => format!("{shown} and {more} more"),
     }
 }
 
 /// An error that lets the user choose among at least one column.
 fn ask(why: String, among: &[&Column<'_>]) -> Error {
-    let mut names = among
-        .iter()
-        .take(MAX_NAMED)
-        .map(|it| match &*it.heading.text {
-            "" => it.number.to_string(),
-            _ => format!("{} ({})", quoted(&it.name()), it.number),
-        });
-    let help = format!(
-        "give `--demand-column` the heading or the number of the peak demand: {}",
-        names.join(", ")
-    );
+    let names = listed(among.iter().map(|it| match &*it.heading.text {
+        "" => it.number.to_string(),
+        _ => format!("{} ({})", quoted(&it.name()), it.number),
+    }));
+    let help =
+        format!("give `--demand-column` the heading or the number of the peak demand: {names}");
     Error::new(why).at(among[0].heading.line).help(help)
 }
 
@@ -223,35 +211,40 @@ fn beside_a_peak_rate<'c>(
     mut rivals: Vec<&'c Column<'c>>,
     workloads: &[&str],
 ) -> Vec<&'c Column<'c>> {
-    let is_part = |it: &Column<'_>| workload(&it.heading.text, workloads).is_some();
     // `users` alone is as likely their number.
     let has_parts = rivals
         .iter()
-        .any(|it| is_part(it) && (it.is_rate() || it.may_be_demand(&[])));
-    rivals.retain(|it| match Unit::of(&it.heading.text).period_s {
+        .any(|it| it.names_one_of(workloads) && (it.is_rate() || it.may_be_demand(&[])));
+    rivals.retain(|it| match it.unit.period_s {
         Some(_) if !it.is_rate() => false,
         Some(_) if it.says(PEAK) || it.has_own_name() => true,
-        _ => it.says(FORECAST) || has_parts && (is_part(it) || it.says(TOTAL)),
+        _ => it.says(FORECAST) || has_parts && (it.names_one_of(workloads) || it.says(TOTAL)),
     });
     rivals
 }
 
-/// The first of some `others` that looks like a workload's: it is written as the `parts` are, or is one of several beside a total.
+/// The first column that looks like a workload's and is none: it is written as the `parts` are, or, without any, is one of
+/// several `rivals` beside a total.
 fn unmatched<'c>(
-    others: &[&'c Column<'c>],
+    numeric: &[&'c Column<'c>],
+    rivals: &[&'c Column<'c>],
     parts: &[(&str, &Column<'_>)],
+    workloads: &[&str],
 ) -> Option<&'c Column<'c>> {
-    let have_units = !parts.is_empty() && parts.iter().all(|(_, it)| it.is_rate());
-    let named = Vec::from_iter(
-        others
-            .iter()
-            .filter(|it| it.has_own_name() && !it.says(TOTAL) && (it.is_rate() || !have_units)),
-    );
-    let has_total = others.iter().any(|it| it.says(TOTAL));
-    named
-        .first()
-        .filter(|_| !parts.is_empty() || named.len() > 1 && has_total)
-        .map(|it| **it)
+    if parts.is_empty() {
+        let (first, _) = rivals.iter().filter(|it| it.is_named_part()).next_tuple()?;
+        let has_total = rivals.iter().any(|it| it.says(TOTAL));
+        return (has_total && !workloads.is_empty()).then_some(first);
+    }
+    let have_units = parts.iter().all(|(_, it)| it.is_rate());
+    let are_complete = parts.len() == workloads.len();
+    numeric.iter().copied().find(|it| {
+        // If each workload has its column, `orders` without a unit is their number.
+        let counts_things = are_complete && it.is_about(OTHER_THINGS, workloads);
+        let is_written_alike = it.is_rate() || !have_units && !counts_things;
+        let is_matched = is_among(parts, it) || it.names_one_of(workloads);
+        is_written_alike && it.is_named_part() && !it.is_other_figure(workloads) && !is_matched
+    })
 }
 
 /// The columns of workloads. Beside its name, a heading has only words such as `peak` and `req/s`, or the same as another one.

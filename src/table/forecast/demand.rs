@@ -20,7 +20,7 @@ impl Layout<'_> {
     /// overrules a factor in a note.
     fn unit(&self, column: &Column<'_>, is_named: bool) -> Result<Unit, Error> {
         const RENAME: &str = "put the unit of the peak into its heading, as in `peak req/s` or `peak (1000 req/min)`";
-        let mut unit = Unit::of(&column.heading.text);
+        let mut unit = column.unit;
         let is_complete = unit.period_s.is_some();
         for cell in self.notes().filter(|_| !column.has_multiples()) {
             // A note may as well have the growth per month, or the budget in millions.

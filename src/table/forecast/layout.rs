@@ -3,20 +3,24 @@
 use super::EXAMPLE;
 use super::calendar::{self, Date};
 use super::grid::{Cell, Grid};
-use crate::Error;
+use crate::{Error, Unit};
 use itertools::Itertools;
 
 /// A column beside the months, or a row if they run along one.
 pub(super) struct Column<'a> {
     /// That of the column in its sheet, or the line of the row.
     pub(super) number: u64,
+    pub(super) is_row: bool,
     /// It may be empty.
     pub(super) heading: Cell,
     /// The cells that make up the heading.
     pub(super) labels: Vec<&'a str>,
     pub(super) cells: &'a [Cell],
-    /// Whether several months have a number in it that is no share.
-    pub(super) has_numbers: bool,
+    /// That of its heading, and the other words of that.
+    pub(super) unit: Unit,
+    pub(super) words: Vec<String>,
+    /// How many months have a number in it that is no share and no date.
+    pub(super) numbers: usize,
 }
 
 impl Column<'_> {
@@ -151,7 +155,7 @@ impl<'a> Layout<'a> {
     }
 
     pub(super) fn columns(&self) -> Vec<Column<'a>> {
-        let (headings, needed) = (self.heading_rows(), self.dated_rows().count().min(2));
+        let headings = self.heading_rows();
         // Above months that run across, a line without numbers is a title.
         let is_title = |cells: &[Cell]| {
             self.is_turned
@@ -159,10 +163,6 @@ impl<'a> Layout<'a> {
                 && !cells.iter().any(Cell::is_number)
         };
         let each = self.others().filter(|cells| !is_title(cells)).map(|cells| {
-            let is_load = |cell: &&Cell| {
-                let is_date = cell.text.parse::<f64>().is_err() && Date::of(&cell.text).is_some();
-                cell.is_number() && !cell.text.ends_with('%') && !is_date
-            };
             let parts = headings.iter().filter_map(|row| {
                 // A heading above several others stands only in the first of their columns.
                 let is_above = !self.is_turned && Some(row) != headings.last();
@@ -176,21 +176,23 @@ impl<'a> Layout<'a> {
             let mut heading = cells[headings.last().copied().unwrap_or(self.first)].clone();
             let labels = Vec::from_iter(parts.map(|it| &*it.text).dedup());
             heading.text = labels.join(" ");
+            let (unit, words) = Unit::with_other_words(&heading.text);
             Column {
                 number: if self.is_turned {
                     heading.line
                 } else {
                     heading.column.into()
                 },
+                is_row: self.is_turned,
                 heading,
                 labels,
                 cells,
-                has_numbers: self
+                unit,
+                words,
+                numbers: self
                     .dated_rows()
-                    .map(|row| &cells[row])
-                    .filter(is_load)
-                    .count()
-                    >= needed,
+                    .filter(|row| is_load(&cells[*row]))
+                    .count(),
             }
         });
         each.collect()
@@ -214,6 +216,11 @@ impl<'a> Layout<'a> {
         });
         notes.filter(|cell| !cell.text.is_empty())
     }
+}
+
+fn is_load(cell: &Cell) -> bool {
+    let is_date = cell.text.parse::<f64>().is_err() && Date::of(&cell.text).is_some();
+    cell.is_number() && !cell.text.ends_with('%') && !is_date
 }
 
 /// Whether all numbers of a column are years that follow each other.

@@ -149,10 +149,13 @@ fn of_grid(grid: &Grid, wanted: Wanted<'_>) -> Result<Forecast, Error> {
             }
             if has_total && forecast.by_workload.len() < wanted.workloads.len() {
                 forecast.total = Some(read(demand, &|row| of_row(row).is_none())?);
+            } else if has_total {
+                let warning = "the forecast was read without its totals, as each workload has lines of its own";
+                forecast.warnings.push(warning.to_owned());
             }
         }
     }
-    forecast.warnings.extend(chosen.left_out);
+    forecast.warnings.extend(chosen.left_out(&columns));
     forecast.warnings = forecast.warnings.into_iter().unique().collect();
     Ok(forecast)
 }

@@ -129,6 +129,84 @@ fn workloads_have_columns_or_rows_of_their_own() {
     }
 }
 
+/// Two months with a number in each of these columns, for a model with three workloads.
+fn of_shop(headings: &str, column: Option<&str>) -> Result<Forecast, Error> {
+    let numbers = ",7".repeat(headings.split(',').count());
+    let text = format!("month,{headings}\n2027-03{numbers}\n2027-04{numbers}");
+    let wanted = Wanted {
+        workloads: &["browse", "search", "checkout"],
+        column,
+        ..Wanted::default()
+    };
+    read(text.as_bytes(), wanted)
+}
+
+#[test]
+fn a_column_that_looks_like_a_workload_and_matches_none_is_refused() {
+    for (others, unmatched) in [
+        ("browse,search", "orders"),
+        ("browse,search", "user login"),
+        ("browse,search,total peak req/s", "bots"),
+        ("browse rps,search rps,checkout rps", "order rps"),
+        ("browse peak rps,search peak rps", "customer API peak rps"),
+    ] {
+        let error = of_shop(&format!("{others},{unmatched}"), None).expect_err(unmatched);
+        let expected = format!("`{unmatched}` matches no workload of the model");
+        assert_eq!(error.message, expected);
+    }
+}
+
+#[test]
+fn a_column_of_numbers_that_is_left_out_is_named() {
+    for (headings, column, left_out) in [
+        ("browse,search,growth", None, "`growth`"),
+        (
+            "browse,search,checkout,orders,total",
+            None,
+            "`orders`, `total`",
+        ),
+        ("browse rps,search rps,orders", None, "`orders`"),
+        ("browse rps,search rps,podcast rps", None, "`podcast rps`"),
+        ("users,avg rps,peak rps", None, "`users`, `avg rps`"),
+        (",peak rps", None, "column 2"),
+        ("browse,search,orders", Some("browse"), "`search`, `orders`"),
+        (
+            "browse low,search low,browse high",
+            Some("low"),
+            "`browse high`",
+        ),
+    ] {
+        assert_eq!(
+            of_shop(headings, column).expect(headings).warnings,
+            [format!(
+                "the forecast was read without the numbers of {left_out}"
+            )]
+        );
+    }
+    let late = of("month,peak rps,launch\n2027-03,980,\n2027-04,1050,40").unwrap();
+    assert!(late.warnings[0].ends_with("`launch`"));
+}
+
+#[test]
+fn lines_of_totals_that_are_left_out_are_named() {
+    let text = "month,who,rps\n2027-03,a,1\n2027-03,b,2\n2027-03,total,3\n2027-04,a,4\n2027-04,b,5";
+    let wanted = Wanted {
+        workloads: &["a", "b"],
+        ..Wanted::default()
+    };
+    assert!(read(text.as_bytes(), wanted).unwrap().warnings[0].contains("without its totals"));
+}
+
+#[test]
+fn remarks_shares_and_dates_need_no_warning() {
+    let sheet = of(
+        "month,rps,note,growth,due\n2027-03,980,sale,2%,2027-01-05\n2027-04,1050,,7%,2027-02-05",
+    )
+    .unwrap();
+    assert_eq!(months(&sheet), MARCH_AND_APRIL);
+    assert_eq!(sheet.warnings, [""; 0]);
+}
+
 #[test]
 fn the_user_chooses_between_two_columns_and_gives_a_missing_year() {
     let read = |column, start| {
