@@ -209,7 +209,7 @@ mod tests {
     fn a_unit_is_converted() {
         for (headings, per_second) in [
             (
-                "peak req/s (k8s);peak req/s api/http;peak rps (Küche);peak rps s3/minio;peak rps super minis;峰值QPS;每秒请求;peak-hour rps",
+                "peak req/s (k8s);peak req/s api/http;peak rps (Küche);peak rps s3/minio;peak rps corpmail;peak rps super minis;峰值QPS;每秒请求;peak-hour rps",
                 1.0,
             ),
             (

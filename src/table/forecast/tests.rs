@@ -281,6 +281,11 @@ fn a_unit_is_converted_wherever_it_stands() {
             "month,Peak req/s (x1000)\n2027-03,0.98\n2027-04,1.05",
             "1000 req/s",
         ),
+        ("month,peak (k)\n2027-03,0.98\n2027-04,1.05", "1000 req/s"),
+        (
+            "month,peak rps corpmail\n2027-03,980\n2027-04,1050",
+            "req/s",
+        ),
         (
             "\"Traffic forecast, in thousands\"\nmonth,peak\n2027-03,0.98\n2027-04,1.05",
             "1000 req/s",

@@ -100,6 +100,14 @@ fn one_column_in_the_formats_of_many_programs() {
     assert_eq!(durations("1,5\n2,25\n", "column: 2"), Ok(vec![5.0, 25.0]));
 }
 
+#[test]
+fn a_duration_with_colons_has_hours_minutes_and_seconds() {
+    let expected = f64::from((25 * 60 + 1) * 60_000);
+    assert_eq!(durations("t\n25:01:00\n", "column: t"), Ok(vec![expected]));
+    // It may be hours and minutes, or minutes and seconds.
+    refuses([("t\n1:30\n", "column: t", "`1:30` is no number")]);
+}
+
 /// Each is a file, the column that the model names, and the reason why it is refused.
 fn refuses<const N: usize>(cases: [(&str, &str, &str); N]) {
     for (file, column, cause) in cases {
