@@ -2,29 +2,42 @@
 
 use super::grid::Cell;
 use crate::Error;
-use chrono::{Datelike, NaiveDate};
+use crate::unit::is_in;
+use chrono::{Datelike, NaiveDate, Weekday};
 use itertools::Itertools;
+use pure_rust_locales as locales;
 use std::ops::RangeInclusive;
 
-/// In English, German, French, Spanish, Italian, Portuguese, Dutch, the Scandinavian languages, Polish, Turkish and Russian, unless a
-/// name is the beginning of another.
-const NAMES: [&str; 12] = [
-    "january januari jänner janvier enero gennaio janeiro styczeń ocak январь",
-    "february februari février fevrier febrero febbraio fevereiro luty şubat февраль",
-    "march märz maerz mrz mars marzo março maart mrt marts marzec март",
-    "aprile avril abril kwiecień nisan апрель",
-    "mayo maio maggio mei maj mayıs май",
-    "june junio juin giugno junho czerwiec haziran июнь",
-    "july julio juillet luglio julho lipiec temmuz июль",
-    "augustus augusti août aout agosto sierpień ağustos август",
-    "september septembre septiembre settembre setembro wrzesień eylül сентябрь",
-    "october oktober octobre octubre ottobre outubro październik ekim октябрь",
-    "november novembre noviembre novembro listopad kasım ноябрь",
-    "december dezember décembre decembre diciembre dicembre dezembro desember grudzień aralık декабрь",
+/// The names of the months in each language that is read. Polish and Russian have a second form, for a month without a day.
+const MONTH_NAMES: [&[&str]; 16] = [
+    locales::da_DK::LC_TIME::MON,
+    locales::de_AT::LC_TIME::MON,
+    locales::de_DE::LC_TIME::MON,
+    locales::en_US::LC_TIME::MON,
+    locales::es_ES::LC_TIME::MON,
+    locales::fr_FR::LC_TIME::MON,
+    locales::it_IT::LC_TIME::MON,
+    locales::nb_NO::LC_TIME::MON,
+    locales::nl_NL::LC_TIME::MON,
+    locales::pl_PL::LC_TIME::MON,
+    locales::pl_PL::LC_TIME::ALT_MON.unwrap(),
+    locales::pt_BR::LC_TIME::MON,
+    locales::ru_RU::LC_TIME::MON,
+    locales::ru_RU::LC_TIME::ALT_MON.unwrap(),
+    locales::sv_SE::LC_TIME::MON,
+    locales::tr_TR::LC_TIME::MON,
+];
+/// Excel's abbreviations that are not the beginning of a name, and names as they are typed without accents.
+const OTHER_SPELLINGS: [(u32, &str); 6] = [
+    (2, "fevrier"),
+    (3, "maerz"),
+    (3, "mrz"),
+    (3, "mrt"),
+    (8, "aout"),
+    (12, "decembre"),
 ];
 /// The words of a date that say nothing about its month.
-const FILLERS: &str = "de del of st nd rd th er m 年 月 月份 日 년 월 일 г \
-    monday tuesday wednesday thursday friday saturday sunday mon tue wed thu fri sat sun";
+const FILLERS: &str = "de del of st nd rd th er m 年 月 月份 日 년 월 일 г";
 const SEPARATORS: &str = "-–/.,'’_*";
 const YEARS: RangeInclusive<u32> = 1900..=2199;
 /// Beside the name of a month, a lower number is a day: no forecast is for the years before 2020.
@@ -77,7 +90,8 @@ impl Date {
             // Three digits follow a separator of thousands.
             if let Some(number) = word.parse::<u32>().ok().filter(|_| word.len() != 3) {
                 numbers.push(number);
-            } else if !FILLERS.split_whitespace().any(|filler| filler == word)
+            } else if !is_in(FILLERS, &word)
+                && word.parse::<Weekday>().is_err()
                 && name.replace(named(&word)?).is_some()
             {
                 return None;
@@ -206,14 +220,13 @@ fn words(text: &str) -> Option<Vec<String>> {
 
 /// The only month whose name begins with a word of three letters or more.
 fn named(word: &str) -> Option<u32> {
-    let months = NAMES
+    let all = MONTH_NAMES
         .iter()
-        .positions(|names| names.split(' ').any(|name| name.starts_with(word)));
-    let month = months
-        .exactly_one()
-        .ok()
-        .filter(|_| word.chars().count() >= 3)?;
-    Some(month as u32 + 1)
+        .flat_map(|it| (1..).zip(it.iter().copied()));
+    let matching = all
+        .chain(OTHER_SPELLINGS)
+        .filter(|(_, name)| word.chars().count() >= 3 && name.to_lowercase().starts_with(word));
+    matching.map(|(month, _)| month).all_equal_value().ok()
 }
 
 fn in_full(year: u32) -> u32 {
