@@ -28,7 +28,8 @@ const MAX_NAMED: usize = 12;
 pub(super) struct Choice<'c, 'w> {
     /// Each with its workload.
     pub(super) parts: Vec<(&'w str, &'c Column<'c>)>,
-    pub(super) total: Option<&'c Column<'c>>,
+    /// None, one, or one for each year.
+    pub(super) total: Vec<&'c Column<'c>>,
 }
 
 impl Column<'_> {
@@ -108,7 +109,7 @@ pub(super) fn choose<'c, 'w>(
         if let [column] = named[..] {
             let mut parts = parts(&rivals, workloads);
             parts.retain(|(_, part)| part.number == column.number);
-            let total = parts.is_empty().then_some(column);
+            let total = Vec::from_iter(parts.is_empty().then_some(column));
             return Ok(Choice { parts, total });
         } else if parts(&named, workloads).len() < 2 {
             let name = quoted(&name);
@@ -142,26 +143,39 @@ pub(super) fn choose<'c, 'w>(
         let is_needed = parts.len() < workloads.len();
         rivals.retain(|it| is_needed && !it.is_named_part() && !is_among(&parts, it));
     }
-    let total = match rivals[..] {
-        [] if !parts.is_empty() => None,
-        [only] if numeric.len() == 1 || only.is_clearly_demand() => Some(only),
-        [] | [_] => {
-            let why = "no heading of the forecast clearly names the peak demand";
-            return Err(ask(why.to_owned(), &numeric));
-        }
-        _ => {
-            let why = format!("{} columns of the forecast may be the demand", rivals.len());
-            return Err(ask(why, &rivals));
-        }
+    if rivals.len() > 1 && !are_years(&rivals) {
+        let why = format!("{} columns of the forecast may be the demand", rivals.len());
+        return Err(ask(why, &rivals));
+    }
+    let is_clear = match rivals.first() {
+        Some(first) => numeric.len() == rivals.len() || first.is_clearly_demand(),
+        None => !parts.is_empty(),
     };
-    Ok(Choice { parts, total })
+    if !is_clear {
+        let why = "no heading of the forecast clearly names the peak demand";
+        return Err(ask(why.to_owned(), &numeric));
+    }
+    Ok(Choice {
+        parts,
+        total: rivals,
+    })
+}
+
+/// Whether columns have one figure, each for another year.
+fn are_years(columns: &[&Column<'_>]) -> bool {
+    let mut above_years = columns
+        .iter()
+        .map(|it| it.labels.split_last().map(|it| it.1));
+    columns.iter().all(|it| it.year.is_some())
+        && columns.iter().map(|it| it.year).all_unique()
+        && above_years.all_equal()
 }
 
 impl Choice<'_, '_> {
     /// A warning that names the other columns with a number.
     pub(super) fn left_out(&self, columns: &[Column<'_>]) -> Option<String> {
         let others = columns.iter().filter(|column| {
-            let is_total = self.total.is_some_and(|it| it.number == column.number);
+            let is_total = self.total.iter().any(|it| it.number == column.number);
             column.numbers > 0 && !is_total && !is_among(&self.parts, column)
         });
         let names = listed(others.map(|it| match &*it.heading.text {

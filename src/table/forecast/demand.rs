@@ -52,14 +52,37 @@ impl Layout<'_> {
         Ok(unit)
     }
 
-    /// Every row that `counts` and has a month or a number is read, refused, or named in a warning.
+    /// The demand in at least one column; several have it for different years.
     pub(super) fn demand(
+        &self,
+        columns: &[&Column<'_>],
+        wanted: Wanted<'_>,
+        counts: &dyn Fn(usize) -> bool,
+        warnings: &mut Vec<String>,
+    ) -> Result<Demand, Error> {
+        // The start says nothing of the other years.
+        let start = wanted.start.filter(|_| columns.len() == 1);
+        let (mut months, mut units) = (Vec::new(), Vec::new());
+        for column in columns {
+            let (own, unit) = self.loads(column, Wanted { start, ..wanted }, counts, warnings)?;
+            months.extend(own);
+            units.push(unit);
+        }
+        Ok(Demand {
+            column: columns.iter().map(|it| it.name()).join(", "),
+            unit: (!columns[0].has_multiples()).then_some(units[0]),
+            months: in_order(months, columns[0])?,
+        })
+    }
+
+    /// Every row that `counts` and has a month or a number is read, refused, or named in a warning.
+    fn loads(
         &self,
         column: &Column<'_>,
         wanted: Wanted<'_>,
         counts: &dyn Fn(usize) -> bool,
         warnings: &mut Vec<String>,
-    ) -> Result<Demand, Error> {
+    ) -> Result<(Vec<Month>, Unit), Error> {
         let (labels, cells) = (&self.all()[self.months], column.cells);
         let (rows, left_out) = self.rows(cells, counts)?;
         let dates = Vec::from_iter(
@@ -72,7 +95,9 @@ impl Layout<'_> {
             .flat_map(|it| it.text.split(|sign: char| !sign.is_ascii_digit()));
         let hints = YearHints {
             start: wanted.start,
-            in_title: titles.filter_map(calendar::year).all_equal_value().ok(),
+            in_title: column
+                .year
+                .or(titles.filter_map(calendar::year).all_equal_value().ok()),
         };
         let firsts = calendar::months(&dates, hints)?;
         let figures = rows
@@ -124,11 +149,7 @@ impl Layout<'_> {
                 (!labels.is_empty()).then(|| format!("the forecast {what} {}", each.join(", "))),
             );
         }
-        Ok(Demand {
-            column: column.name(),
-            unit: (!column.has_multiples()).then_some(unit),
-            months: in_order(months, column)?,
-        })
+        Ok((months, unit))
     }
 
     /// Of the rows that `count`: those with a month, and the labels of others that have a number in these `cells`.

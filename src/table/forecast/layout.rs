@@ -19,6 +19,8 @@ pub(super) struct Column<'a> {
     /// That of its heading, and the other words of that.
     pub(super) unit: Unit,
     pub(super) words: Vec<String>,
+    /// The year in the last cell of its heading, if the months have none.
+    pub(super) year: Option<u32>,
     /// How many months have a number in it that is no share and no date.
     pub(super) numbers: usize,
 }
@@ -156,6 +158,7 @@ impl<'a> Layout<'a> {
 
     pub(super) fn columns(&self) -> Vec<Column<'a>> {
         let headings = self.heading_rows();
+        let lack_years = self.dates.iter().flatten().all(|date| date.lacks_year());
         // Above months that run across, a line without numbers is a title.
         let is_title = |cells: &[Cell]| {
             self.is_turned
@@ -184,6 +187,10 @@ impl<'a> Layout<'a> {
                     heading.column.into()
                 },
                 is_row: self.is_turned,
+                year: labels
+                    .last()
+                    .and_then(|it| calendar::year(it))
+                    .filter(|_| lack_years),
                 heading,
                 labels,
                 cells,

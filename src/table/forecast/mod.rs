@@ -16,7 +16,7 @@ use crate::rows::{Rows, separator_of};
 use crate::{Decimal, Error, Unit, decode};
 use grid::{Cell, Grid};
 use itertools::Itertools;
-use layout::Layout;
+use layout::{Column, Layout};
 
 /// A forecast has a few lines, but its workbook may have further sheets.
 pub const MAX_BYTES: u64 = 5_000_000;
@@ -52,7 +52,7 @@ pub struct Forecast {
 /// The demand in one column.
 #[derive(Clone, Debug)]
 pub struct Demand {
-    /// Its heading or its number.
+    /// Its heading or its number, or those of its years.
     pub column: String,
     /// That of its numbers in the file; `None` for multiples of today's peak.
     pub unit: Option<Unit>,
@@ -108,54 +108,53 @@ fn of_grid(grid: &Grid, wanted: Wanted<'_>) -> Result<Forecast, Error> {
     let layout = Layout::of(grid)?;
     let (mut forecast, columns) = (Forecast::default(), layout.columns());
     let chosen = choice::choose(&columns, wanted)?;
-    let mut read = |column, counts: &dyn Fn(usize) -> bool| {
-        layout.demand(column, wanted, counts, &mut forecast.warnings)
-    };
+    let warnings = &mut forecast.warnings;
     for (name, column) in &chosen.parts {
-        forecast
-            .by_workload
-            .push(((*name).to_owned(), read(column, &|_| true)?));
+        let own = layout.demand(&[column], wanted, &|_| true, warnings)?;
+        forecast.by_workload.push(((*name).to_owned(), own));
     }
-    let workload = |cell: &Cell| choice::workload(&cell.text, wanted.workloads);
-    let names = columns.iter().find(|it| {
-        wanted.workloads.len() > 1
-            && layout
-                .dated_rows()
-                .any(|row| workload(&it.cells[row]).is_some())
-    });
-    match (chosen.total, names) {
-        (None, _) => {}
-        (Some(total), None) => forecast.total = Some(read(total, &|_| true)?),
-        // Each row says to which workload it belongs.
-        (Some(demand), Some(names)) => {
-            let of_row = |row: usize| workload(&names.cells[row]);
-            let mut others = layout
-                .dated_rows()
-                .filter(|row| of_row(*row).is_none())
-                .peekable();
-            let has_total = others.peek().is_some();
-            if let Some(row) = others.find(|row| !choice::is_total(&names.cells[*row].text)) {
-                let help = format!(
-                    "name one of {}",
-                    wanted.workloads.iter().map(|it| quoted(it)).join(", ")
-                );
-                return Err(names.cells[row]
-                    .wrong("is no workload of the model")
-                    .help(help));
-            }
-            for name in layout.dated_rows().filter_map(of_row).unique() {
-                let own = read(demand, &|row| of_row(row) == Some(name))?;
-                forecast.by_workload.push((name.to_owned(), own));
-            }
-            if has_total && forecast.by_workload.len() < wanted.workloads.len() {
-                forecast.total = Some(read(demand, &|row| of_row(row).is_none())?);
-            } else if has_total {
-                let warning = "the forecast was read without its totals, as each workload has lines of its own";
-                forecast.warnings.push(warning.to_owned());
-            }
+    if !chosen.total.is_empty() {
+        let owners = workloads_of_rows(&layout, &columns, wanted.workloads)?;
+        let mut dated = layout.dated_rows().map(|row| owners[row]);
+        for name in dated.clone().flatten().unique() {
+            let is_own = |row: usize| owners[row] == Some(name);
+            let own = layout.demand(&chosen.total, wanted, &is_own, warnings)?;
+            forecast.by_workload.push((name.to_owned(), own));
+        }
+        let named = forecast.by_workload.len();
+        let has_total = dated.any(|owner| owner.is_none());
+        if has_total && (named == 0 || named < wanted.workloads.len()) {
+            let is_total = |row: usize| owners[row].is_none();
+            forecast.total = Some(layout.demand(&chosen.total, wanted, &is_total, warnings)?);
+        } else if has_total {
+            let warning =
+                "the forecast was read without its totals, as each workload has lines of its own";
+            warnings.push(warning.to_owned());
         }
     }
-    forecast.warnings.extend(chosen.left_out(&columns));
+    warnings.extend(chosen.left_out(&columns));
     forecast.warnings = forecast.warnings.into_iter().unique().collect();
     Ok(forecast)
+}
+
+/// By row: the workload that a column of names gives it; `None` for a total, and without such a column.
+fn workloads_of_rows<'w>(
+    layout: &Layout<'_>,
+    columns: &[Column<'_>],
+    workloads: &[&'w str],
+) -> Result<Vec<Option<&'w str>>, Error> {
+    for Column { cells, .. } in columns.iter().filter(|_| workloads.len() > 1) {
+        let owners = Vec::from_iter(cells.iter().map(|it| choice::workload(&it.text, workloads)));
+        if layout.dated_rows().all(|row| owners[row].is_none()) {
+            continue;
+        }
+        let mut others = layout.dated_rows().filter(|row| owners[*row].is_none());
+        let Some(row) = others.find(|row| !choice::is_total(&cells[*row].text)) else {
+            return Ok(owners);
+        };
+        let names = workloads.iter().map(|it| quoted(it)).join(", ");
+        let error = cells[row].wrong("is no workload of the model");
+        return Err(error.help(format!("name one of {names}")));
+    }
+    Ok(vec![None; layout.dates.len()])
 }

@@ -73,6 +73,28 @@ fn each_month_of_a_quarter_has_its_peak() {
 }
 
 #[test]
+fn each_year_may_have_a_column() {
+    for headings in [
+        "Plan 2027 to 2028\nmonth,2027,2028,YoY",
+        ",peak req/s,,growth\nmonth,2027,2028,YoY",
+    ] {
+        let sheet = of(&format!("{headings}\nJan,10,13,30%\nFeb,20,24,20%")).unwrap();
+        assert_eq!(
+            months(&sheet),
+            [(1, 10.0), (2, 20.0), (13, 13.0), (14, 24.0)]
+        );
+    }
+    for text in [
+        "month,2027,2028\n2027-01,10,13\n2027-02,20,24",
+        "month,2027,2028\nDec,10,13\nJan,20,24",
+        ",low,high\nmonth,2027,2028\nJan,10,13\nFeb,20,24",
+        "month,2027,2027\nJan,10,13\nFeb,20,24",
+    ] {
+        assert!(of(text).is_err(), "{text}");
+    }
+}
+
+#[test]
 fn workloads_have_columns_or_rows_of_their_own() {
     let read = |text: &str| {
         let wanted = Wanted {
