@@ -2,6 +2,7 @@
 
 use crate::Error;
 use crate::error::quoted;
+use crate::unit::SECONDS_PER_DAY;
 use chrono::{Datelike, FixedOffset, NaiveDate, NaiveTime, Timelike, Weekday};
 
 pub(crate) const SECOND: i64 = 1_000_000_000;
@@ -33,6 +34,11 @@ const TIMES: [&str; 5] = [
 ];
 /// `%Y` also takes a short year, or a day.
 pub(crate) const YEARS: std::ops::RangeInclusive<i32> = 1900..=2199;
+
+/// The days of a spreadsheet in the years from 2000 to 2064.
+const SPREADSHEET_DAYS: std::ops::Range<f64> = 36_526.0..60_000.0;
+/// 1970-01-01 in a spreadsheet, which counts its days from 1899-12-30.
+const SPREADSHEET_DAY_OF_UNIX_EPOCH: f64 = 25_569.0;
 
 /// A time that a cell names.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -203,6 +209,12 @@ pub fn unix_seconds(number: f64) -> f64 {
         .into_iter()
         .find(|unit| number / unit < 1e11);
     number / unit.unwrap_or(1e9)
+}
+
+/// The Unix time of a date that has lost its format in a spreadsheet; `None` for other numbers.
+pub(crate) fn spreadsheet_seconds(days: f64) -> Option<f64> {
+    let seconds = (days - SPREADSHEET_DAY_OF_UNIX_EPOCH) * SECONDS_PER_DAY;
+    SPREADSHEET_DAYS.contains(&days).then_some(seconds.round())
 }
 
 #[cfg(test)]

@@ -1,15 +1,13 @@
 //! A table whose columns have the names that another program gives them. Its errors quote only numbers and dates, as other
 //! text may be a secret.
 
-use crate::date::{DayOrder, Timestamp, unix_seconds};
+use crate::date::{DayOrder, Timestamp, spreadsheet_seconds, unix_seconds};
 use crate::rows::{MAX_TITLES, Row, Rows, SEPARATORS, separator_of};
 use crate::{Decimal, Error, split};
 use std::io::{Cursor, Read};
 
-/// The bytes of a long file in which its header is looked for.
-const HEAD: u64 = 64 << 10;
-/// The days of a spreadsheet in the years from 2000 to 2064.
-pub(crate) const SPREADSHEET_DAYS: std::ops::Range<f64> = 36_526.0..60_000.0;
+/// The start of a long file in which its header is looked for: over 1 KiB for each of [`MAX_TITLES`] lines.
+const HEADER_SEARCH_BYTES: u64 = 64 << 10;
 
 /// The rows below a header, which may have titles above it.
 pub struct Table<'a> {
@@ -39,8 +37,11 @@ impl<'a> Table<'a> {
         names: &[&str],
     ) -> Result<Option<Self>, Error> {
         let mut head = Vec::new();
-        (content.by_ref().take(HEAD).read_to_end(&mut head))
-            .map_err(|why| Error::new(why.to_string()))?;
+        (content
+            .by_ref()
+            .take(HEADER_SEARCH_BYTES)
+            .read_to_end(&mut head))
+        .map_err(|why| Error::new(why.to_string()))?;
         let Some(separator) = Self::separator(&String::from_utf8_lossy(&head), names) else {
             return Ok(None);
         };
@@ -146,17 +147,14 @@ impl<'a> Table<'a> {
             _ => (line, ""),
         });
         let numbers = self.numbers(&Vec::from_iter(bare))?;
-        let days = numbers.iter().map(|it| {
-            it.map(|it| it.0)
-                .filter(|day| SPREADSHEET_DAYS.contains(day))
-        });
-        if let Some(days) = Option::<Vec<f64>>::from_iter(days) {
+        let days = numbers.iter().map(|it| spreadsheet_seconds(it.as_ref()?.0));
+        if let Some(seconds) = Option::<Vec<f64>>::from_iter(days) {
             let (line, cell) = cells.first().ok_or(Error::new("the table has no rows"))?;
-            if days.iter().all(|day| day.fract() == 0.0) {
+            if numbers.iter().flatten().all(|(day, _)| day.fract() == 0.0) {
                 let why = format!("`{cell}` may be seconds, or the days of a spreadsheet");
                 return Err(Error::new(why).at(*line).help(WRITE));
             }
-            return Ok(days.iter().map(|day| (day * 86_400.0).round()).collect());
+            return Ok(seconds);
         }
         let each = cells.iter().zip(numbers).map(|(&(line, cell), number)| {
             let unix = number.filter(|it| it.0 >= 0.0).map(|it| unix_seconds(it.0));

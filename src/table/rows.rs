@@ -9,9 +9,11 @@ pub(crate) const SEPARATORS: [char; 4] = [',', '|', ';', '\t'];
 pub(crate) const NO_SEPARATOR: char = '\u{1f}';
 /// The last row that may be a header.
 pub(crate) const MAX_TITLES: usize = 50;
+/// Enough that the rows of values outnumber the titles.
+const LINES_TO_FIND_SEPARATOR: usize = 2 * MAX_TITLES;
 const MAX_ROW_BYTES: u64 = 16 << 20;
 /// Blank lines that follow every file. A cell ends with them only if its quotation mark is never closed.
-const END: &str = "\n \t \n";
+const END_OF_FILE: &str = "\n \t \n";
 
 /// A row that has anything in it.
 #[derive(Clone, Default, Debug)]
@@ -65,7 +67,7 @@ pub(crate) struct Rows<'a> {
 
 impl<'a> Rows<'a> {
     pub(crate) fn new(content: impl Read + 'a, separator: char) -> Self {
-        let content: Box<dyn Read> = Box::new(content.chain(END.as_bytes()));
+        let content: Box<dyn Read> = Box::new(content.chain(END_OF_FILE.as_bytes()));
         // With one sign for the end of a line, lines are counted right. A carriage return is trimmed from its cell.
         let reader = csv::ReaderBuilder::new()
             .has_headers(false)
@@ -100,7 +102,7 @@ impl<'a> Rows<'a> {
                 return Ok(None);
             }
             let bytes = self.record.as_slice();
-            let is_open = bytes.ends_with(END.as_bytes());
+            let is_open = bytes.ends_with(END_OF_FILE.as_bytes());
             let is_too_long = self.reader.get_ref().limit() == 0;
             let inner = bytes.iter().filter(|byte| **byte == b'\n').count() as u64;
             let has_end = !is_open && !is_too_long;
@@ -137,11 +139,12 @@ impl<'a> Rows<'a> {
 
 /// The first lines that are not empty.
 pub(crate) fn first_lines(text: &str) -> impl Iterator<Item = &str> {
-    const SAMPLE: usize = 100;
     let lines = text
         .split(['\n', '\r'])
         .filter(|line| !line.trim().is_empty());
-    lines.skip(named_separator(text).iter().len()).take(SAMPLE)
+    lines
+        .skip(named_separator(text).iter().len())
+        .take(LINES_TO_FIND_SEPARATOR)
 }
 
 /// Spreadsheets may name the separator in a first line, which is no row.

@@ -3,7 +3,8 @@
 use itertools::Itertools;
 use std::fmt;
 
-const DAY: f64 = 86_400.0;
+/// 24 hours, as in Unix time, which has no leap seconds.
+pub(crate) const SECONDS_PER_DAY: f64 = 86_400.0;
 /// The words for periods, with their seconds.
 const PERIODS: [(f64, &str); 7] = [
     (
@@ -18,10 +19,16 @@ const PERIODS: [(f64, &str); 7] = [
         3600.0,
         "h hr hrs hour hours hourly std stunde heure hora ora uur час 时 時",
     ),
-    (DAY, "d day days daily tag jour dia día giorno dag 日 天"),
-    (7.0 * DAY, "wk week weekly woche semaine semana"),
-    (30.0 * DAY, "mo month monthly monat mois mes mês mese maand"),
-    (365.0 * DAY, "yr year yearly annual jahr"),
+    (
+        SECONDS_PER_DAY,
+        "d day days daily tag jour dia día giorno dag 日 天",
+    ),
+    (7.0 * SECONDS_PER_DAY, "wk week weekly woche semaine semana"),
+    (
+        30.0 * SECONDS_PER_DAY,
+        "mo month monthly monat mois mes mês mese maand",
+    ),
+    (365.0 * SECONDS_PER_DAY, "yr year yearly annual jahr"),
 ];
 const FACTORS: [(f64, &str); 6] = [
     (1e2, "hundreds 100s x100"),
@@ -92,7 +99,8 @@ impl Unit {
                 factor *= 1e3;
             } else if let Some((seconds, _)) = period(std::slice::from_ref(word)) {
                 // The peak of a day or of a month is a rate like any other.
-                let is_of_peak = seconds >= DAY && after.first().is_some_and(|next| next == "peak");
+                let is_of_peak =
+                    seconds >= SECONDS_PER_DAY && after.first().is_some_and(|next| next == "peak");
                 mentions_a_period |= !is_of_peak;
             } else if !is_in(REQUESTS, word) {
                 others.push(word.clone());
@@ -123,7 +131,7 @@ impl fmt::Display for Unit {
             write!(f, "{} ", self.factor)?;
         }
         let seconds = self.period_s.unwrap_or(1.0);
-        let mut names = [(DAY, "day"), (3600.0, "h"), (60.0, "min")].into_iter();
+        let mut names = [(SECONDS_PER_DAY, "day"), (3600.0, "h"), (60.0, "min")].into_iter();
         let (length, name) = names.find(|it| seconds % it.0 == 0.0).unwrap_or((1.0, "s"));
         match seconds / length {
             1.0 => write!(f, "req/{name}"),

@@ -4,7 +4,7 @@ use crate::syntax::quantity::{parse_duration, scaled};
 use table::{Column, DayOrder, Decimal, Error, Timestamp, TimestampKind, nanoseconds, split};
 
 /// Larger numbers of seconds are Unix times: this is 1985 as a Unix time, but 16 years as a duration.
-const UNIX: f64 = 5e8;
+const MIN_UNIX_SECONDS: f64 = 5e8;
 
 /// The times of a recording.
 pub(crate) enum Recording {
@@ -44,7 +44,7 @@ pub(crate) fn times(column: &Column<'_>, unit: f64, shifted: bool) -> Result<Rec
                  arrivals, use a unit such as `per_minute`",
             ));
         }
-        let is_unix = numbers.is_empty() && number * unit >= UNIX * 1e9;
+        let is_unix = numbers.is_empty() && number * unit >= MIN_UNIX_SECONDS * 1e9;
         if shifted || format.is_some() || !stamps.is_empty() || is_unix {
             stamps.push(ns);
         } else {

@@ -1,9 +1,8 @@
 //! Finds and reads the times beside a column of counts.
 
 use super::Column;
-use crate::date::{SECOND, clock, unix_seconds};
+use crate::date::{SECOND, clock, spreadsheet_seconds, unix_seconds};
 use crate::error::quoted;
-use crate::named::SPREADSHEET_DAYS;
 use crate::unit::{is_in, words};
 use crate::{DayOrder, Error, Row, Timestamp, TimestampKind};
 use itertools::Itertools;
@@ -12,6 +11,7 @@ pub(super) const HOUR: i64 = 3600 * SECOND;
 /// The Unix times from 2001 to 2100, in seconds.
 const UNIX_TIMES: std::ops::Range<f64> = 1e9..4.1e9;
 const OF_TIMES: &str = "time timestamp date datetime day hour minute second zeit datum";
+const OF_HOURS: &str = "hour hr stunde heure hora";
 const WRITE: &str = "write the times as `2026-03-01T12:00:00Z`";
 
 /// Where a row has its time: in one column, or as a day in one and a time of that day in another.
@@ -24,60 +24,26 @@ pub(super) struct Dated {
 impl Column<'_> {
     /// The columns that have a time in the first row.
     pub(super) fn dated(&self, first: &Row) -> Vec<Dated> {
+        let header = &self.position.header;
         let others = (0..first.cells.len()).filter(|at| *at != self.position.index);
-        let day = |at: usize| {
-            DayOrder::DayFirst
-                .day(first.cell(at))
-                .or(DayOrder::MonthFirst.day(first.cell(at)))
-        };
-        let is_clock =
-            |at: &usize| first.cell(*at).contains(':') && clock(first.cell(*at)).is_some();
-        let is_day = |at: usize| day(at).is_some_and(|(_, rest)| rest.is_empty());
-        // A day may have its hour in a column of that name.
-        let is_hour = |at: &usize| {
-            is_in(
-                "hour hr stunde heure hora",
-                &self.position.header.cell(*at).to_lowercase(),
-            )
-        };
-        let time_of_day = others
+        let days = others
             .clone()
-            .find(is_clock)
-            .or(others.clone().find(is_hour));
-        let time_of_day = time_of_day.filter(|at| day(*at).is_none() && others.clone().any(is_day));
-        let is_unix = |at: usize| {
-            let heading = self.position.header.cell(at).to_lowercase();
-            first
-                .cell(at)
-                .parse()
-                .is_ok_and(|it| UNIX_TIMES.contains(&unix_seconds(it)))
-                && !heading.contains("byte")
-        };
-        // A spreadsheet counts days, whose format may have been lost.
-        let is_of_spreadsheet = |at: usize| {
-            let is_named = words(self.position.header.cell(at))
-                .iter()
-                .any(|word| is_in(OF_TIMES, word));
-            is_named && spreadsheet_seconds(first.cell(at)).is_some()
-        };
-        let has_time = |at: &usize| {
-            let cell = first.cell(*at).trim_start_matches('[');
-            // A time in an unknown format must not pass for a label.
-            let looks_timed = cell.contains(':')
-                && cell.matches(|it: char| it.is_ascii_digit()).count() >= 8
-                && cell.contains(' ');
-            Some(*at) != time_of_day
-                && (day(*at).is_some()
-                    || is_clock(at)
-                    || is_unix(*at)
-                    || looks_timed
-                    || is_of_spreadsheet(*at))
-        };
-        let all = others.clone().filter(has_time).map(|index| Dated {
+            .filter(|at| after_day(first.cell(*at)) == Some(""));
+        let days = Vec::from_iter(days);
+        // A day may have its time in another column, or its hour in one of that name.
+        let clock = others.clone().find(|at| is_clock(first.cell(*at)));
+        let hour = others
+            .clone()
+            .find(|at| is_in(OF_HOURS, &header.cell(*at).to_lowercase()));
+        let time_of_day = clock
+            .or(hour)
+            .filter(|at| after_day(first.cell(*at)).is_none() && !days.is_empty());
+        let timed = others
+            .filter(|at| Some(*at) != time_of_day && has_time(header.cell(*at), first.cell(*at)));
+        Vec::from_iter(timed.map(|index| Dated {
             index,
-            time_of_day: time_of_day.filter(|_| is_day(index)),
-        });
-        all.collect()
+            time_of_day: time_of_day.filter(|_| days.contains(&index)),
+        }))
     }
 
     /// The time of each row since the earliest; `None` unless a column has different times.
@@ -122,6 +88,30 @@ impl Column<'_> {
         }
         Ok(times)
     }
+}
+
+/// What follows the date with which a cell begins.
+fn after_day(cell: &str) -> Option<&str> {
+    let day = DayOrder::DayFirst
+        .day(cell)
+        .or(DayOrder::MonthFirst.day(cell));
+    day.map(|(_, rest)| rest)
+}
+
+fn is_clock(cell: &str) -> bool {
+    cell.contains(':') && clock(cell).is_some()
+}
+
+fn has_time(heading: &str, cell: &str) -> bool {
+    let is_named = words(heading).iter().any(|word| is_in(OF_TIMES, word));
+    // A time in an unknown format must not pass for a label.
+    let digits = cell.matches(|it: char| it.is_ascii_digit()).count();
+    let looks_timed = cell.contains(':') && cell.contains(' ') && digits >= 8;
+    after_day(cell).is_some()
+        || is_clock(cell)
+        || looks_timed
+        || as_unix_time(cell).is_some() && !heading.to_lowercase().contains("byte")
+        || as_spreadsheet_time(cell).is_some() && is_named
 }
 
 /// The times in a column, since its earliest.
@@ -178,30 +168,20 @@ fn times_of(column: Dated, rows: &[Row]) -> Result<Vec<i64>, Error> {
     only.cloned().map_err(|_| unclear)
 }
 
-/// The Unix time of a number of days in a spreadsheet, which counts them from 1900.
-fn spreadsheet_seconds(cell: &str) -> Option<f64> {
-    const EPOCH: f64 = 25_569.0;
-    let days: f64 = cell
-        .replace(',', ".")
-        .parse()
-        .ok()
-        .filter(|it| SPREADSHEET_DAYS.contains(it))?;
-    Some(((days - EPOCH) * 86_400.0).round())
+fn as_unix_time(cell: &str) -> Option<f64> {
+    let seconds = unix_seconds(cell.parse().ok()?);
+    UNIX_TIMES.contains(&seconds).then_some(seconds)
+}
+
+fn as_spreadsheet_time(cell: &str) -> Option<f64> {
+    spreadsheet_seconds(cell.replace(',', ".").parse().ok()?)
 }
 
 fn time(column: Dated, row: &Row, order: DayOrder) -> Result<Timestamp, Error> {
     let (cell, of_day) = (row.cell(column.index), row.cell(column.time_of_day));
-    let read = if let Some(unix) = cell
-        .parse()
-        .ok()
-        .map(unix_seconds)
-        .filter(|it| UNIX_TIMES.contains(it))
-        .or(spreadsheet_seconds(cell))
-    {
-        let (ns, kind) = (
-            (unix * 1e3).round() as i64 * 1_000_000,
-            TimestampKind::Zoned,
-        );
+    let read = if let Some(seconds) = as_unix_time(cell).or(as_spreadsheet_time(cell)) {
+        let ns = (seconds * 1e3).round() as i64 * 1_000_000;
+        let kind = TimestampKind::Zoned;
         Ok(Timestamp { ns, kind })
     } else if let Some((day, "")) = order.day(cell) {
         let minutes = if of_day.contains(':') { "" } else { ":00" };
