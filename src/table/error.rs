@@ -1,9 +1,10 @@
 //! Why a table cannot be read.
 
+use std::borrow::Cow;
 use std::fmt;
 
-/// A quoted cell is cut after so many characters.
-const MAX_QUOTED: usize = 60;
+/// With this much of a user's text, a message still fits a line or two.
+const MAX_QUOTED_CHARACTERS: usize = 60;
 
 /// Why a table cannot be read.
 #[derive(Clone, Debug)]
@@ -55,11 +56,19 @@ impl fmt::Display for Error {
     }
 }
 
-pub(crate) fn quoted(text: &str) -> String {
-    let shown = String::from_iter(text.chars().take(MAX_QUOTED));
-    let rest = if shown.len() < text.len() { "…" } else { "" };
-    match text {
+/// The start of a text, on one line.
+pub fn truncated(text: &str) -> Cow<'_, str> {
+    const ELLIPSIS: &str = "...";
+    if text.chars().count() <= MAX_QUOTED_CHARACTERS && !text.contains(char::is_control) {
+        return Cow::Borrowed(text);
+    }
+    let start = String::from_iter(text.chars().take(MAX_QUOTED_CHARACTERS - ELLIPSIS.len()));
+    Cow::Owned(start.replace(char::is_control, " ") + ELLIPSIS)
+}
+
+pub(crate) fn quoted(cell: &str) -> String {
+    match cell {
         "" => "an empty cell".to_owned(),
-        _ => format!("`{}{rest}`", shown.replace(char::is_control, " ")),
+        _ => format!("`{}`", truncated(cell)),
     }
 }

@@ -16,7 +16,7 @@ mod unit;
 
 pub use column::{Column, Period, UsedColumn, only_columns};
 pub use date::{DayOrder, Timestamp, TimestampKind, unix_seconds};
-pub use error::Error;
+pub use error::{Error, truncated};
 pub use named::Table;
 pub use number::{Decimal, split};
 pub use rows::Row;

@@ -4,7 +4,7 @@ mod shared;
 
 use crate::syntax::problem::Span;
 use shared::SharedList;
-use std::borrow::Cow;
+pub(crate) use table::truncated;
 
 /// A value of the tree.
 #[derive(Clone, Debug)]
@@ -163,16 +163,4 @@ impl Node {
             _ => 0,
         }
     }
-}
-
-/// At most 60 characters of a text, on one line.
-pub(crate) fn truncated(text: &str) -> Cow<'_, str> {
-    if text.chars().count() <= 60 && !text.contains(char::is_control) {
-        return Cow::Borrowed(text);
-    }
-    let head = text
-        .chars()
-        .take(57)
-        .map(|c| if c.is_control() { ' ' } else { c });
-    Cow::Owned(head.chain("...".chars()).collect())
 }
