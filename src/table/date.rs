@@ -2,7 +2,7 @@
 
 use crate::Error;
 use crate::error::quoted;
-use crate::unit::SECONDS_PER_DAY;
+use crate::unit::{SECONDS_PER_DAY, SECONDS_PER_HOUR};
 use chrono::{Datelike, FixedOffset, NaiveDate, NaiveTime, Timelike, Weekday};
 
 pub(crate) const SECOND: i64 = 1_000_000_000;
@@ -209,6 +209,16 @@ pub fn unix_seconds(number: f64) -> f64 {
         .into_iter()
         .find(|unit| number / unit < 1e11);
     number / unit.unwrap_or(1e9)
+}
+
+/// The positions of the `times` with which an hour begins once more, as when clocks are set back. They are in seconds, and
+/// follow each other by `step`, which is below zero if the newest comes first.
+pub fn clock_changes(times: &[f64], step: f64) -> impl Iterator<Item = usize> {
+    let repeating = step - SECONDS_PER_HOUR.copysign(step);
+    (1..times.len()).filter(move |at| {
+        let is_repeating = (times[*at] - times[at - 1] - repeating).abs() < 1.0;
+        is_repeating && step != 0.0 && step.abs() <= SECONDS_PER_HOUR
+    })
 }
 
 /// The Unix time of a date that has lost its format in a spreadsheet; `None` for other numbers.

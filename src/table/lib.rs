@@ -15,7 +15,7 @@ mod text;
 mod unit;
 
 pub use column::{Column, Period, UsedColumn, only_columns};
-pub use date::{DayOrder, Timestamp, TimestampKind, unix_seconds};
+pub use date::{DayOrder, Timestamp, TimestampKind, clock_changes, unix_seconds};
 pub use error::{Error, truncated};
 pub use named::Table;
 pub use number::{Decimal, split};

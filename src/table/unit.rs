@@ -3,6 +3,7 @@
 use itertools::Itertools;
 use std::fmt;
 
+pub(crate) const SECONDS_PER_HOUR: f64 = 3600.0;
 /// 24 hours, as in Unix time, which has no leap seconds.
 pub(crate) const SECONDS_PER_DAY: f64 = 86_400.0;
 /// The words for periods, with their seconds.
@@ -16,7 +17,7 @@ const PERIODS: [(f64, &str); 7] = [
         "m min mins minute minutes minuten minuto minutos minuut minutely мин минуту 分",
     ),
     (
-        3600.0,
+        SECONDS_PER_HOUR,
         "h hr hrs hour hours hourly std stunde heure hora ora uur час 时 時",
     ),
     (
@@ -131,7 +132,12 @@ impl fmt::Display for Unit {
             write!(f, "{} ", self.factor)?;
         }
         let seconds = self.period_s.unwrap_or(1.0);
-        let mut names = [(SECONDS_PER_DAY, "day"), (3600.0, "h"), (60.0, "min")].into_iter();
+        let mut names = [
+            (SECONDS_PER_DAY, "day"),
+            (SECONDS_PER_HOUR, "h"),
+            (60.0, "min"),
+        ]
+        .into_iter();
         let (length, name) = names.find(|it| seconds % it.0 == 0.0).unwrap_or((1.0, "s"));
         match seconds / length {
             1.0 => write!(f, "req/{name}"),

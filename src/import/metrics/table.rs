@@ -5,7 +5,7 @@ use super::series::{LONGEST, Labels};
 use super::store::{NAME, Raw, Store};
 use crate::notation::{Words, median};
 use crate::system::ParseError;
-use ::table::{Row, Table, Unit};
+use ::table::{Row, Table, Unit, clock_changes};
 use std::collections::BTreeMap;
 
 /// The names of the column with the times.
@@ -120,13 +120,11 @@ fn is_no_service(name: &str) -> bool {
 /// times that have two values.
 fn without_clock_change((times, cells): &mut Series<'_>) -> Result<Option<u64>, ParseError> {
     const HOUR: f64 = 3600.0;
-    let gaps: Vec<f64> = times.windows(2).map(|pair| pair[1] - pair[0]).collect();
+    let gaps = times.windows(2).map(|pair| pair[1] - pair[0]);
     // It is below zero if the newest row comes first.
-    let usual = median(gaps.iter().copied().filter(|gap| *gap != 0.0).collect()).unwrap_or(0.0);
+    let usual = median(gaps.filter(|gap| *gap != 0.0).collect()).unwrap_or(0.0);
     let hour = HOUR.copysign(usual);
-    let is_change =
-        |gap: &f64| usual != 0.0 && usual.abs() <= HOUR && (gap + hour - usual).abs() < 1.0;
-    let change = gaps.iter().position(is_change).map(|gap| gap + 1);
+    let change = clock_changes(times, usual).next();
     if let Some(first) = change {
         times[first..].iter_mut().for_each(|time| *time += hour);
     }

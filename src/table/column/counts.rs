@@ -3,7 +3,7 @@
 use super::dated::HOUR;
 use super::total::names_a_total;
 use super::{Column, UsedColumn};
-use crate::date::SECOND;
+use crate::date::{SECOND, clock_changes};
 use crate::error::quoted;
 use crate::unit::{is_in, words};
 use crate::{Decimal, Error, Row, Unit};
@@ -153,14 +153,12 @@ impl Column<'_> {
             .sorted()
             .dedup_with_count()
             .any(|(count, _)| count == 1);
-        let steps_back = times
-            .iter()
-            .tuple_windows()
-            .positions(|(a, b)| a - b == HOUR - interval);
-        let set_back = steps_back
+        let seconds = Vec::from_iter(times.iter().map(|ns| *ns as f64 / 1e9));
+        let step = (interval as f64 / 1e9).copysign(seconds[seconds.len() - 1] - seconds[0]);
+        let set_back = clock_changes(&seconds, step)
             .exactly_one()
             .ok()
-            .map(|before| &rows[before + 1]);
+            .map(|at| &rows[at]);
         // Hosts without a name repeat each time, and not only some.
         match repeated.first().copied().or(set_back.filter(|_| interval < HOUR)) {
             Some(row) if has_single => Err(Error::new("this row repeats the time of an earlier one").at(row.line).help(
@@ -288,6 +286,8 @@ mod tests {
             "at,n,seen\n12:00,1,12:30\n12:01,2,12:45",
             "at,n,host\n12:00,1,a\n12:00,1,total\n12:01,1,a\n12:01,1,total\n12:02,1,a",
             "at,n\n01:30,1\n02:00,2\n02:30,3\n02:00,4\n02:30,5\n03:00,6",
+            "at,n,ms\n01:30,1,11\n02:00,2,12\n02:30,3,13\n02:00,4,14\n02:30,5,15\n03:00,6,16",
+            "at,n,ms\n03:00,6,16\n02:30,5,15\n02:00,4,14\n02:30,3,13\n02:00,2,12\n01:30,1,11",
             "at,http_requests_total\n12:00,100\n12:01,160\n12:02,220",
             "at,n\n2026-03-14 12:00,1\nlater,2",
             "at,n\n14 Mrz 2026 12:00,1\n14 Mrz 2026 12:05,2",
