@@ -14,7 +14,7 @@ mod rows;
 mod text;
 mod unit;
 
-pub use column::{Column, Period, UsedColumn, only_columns};
+pub use column::{Column, Counts, Period, UsedColumn, only_columns};
 pub use date::{DayOrder, Timestamp, TimestampKind, clock_changes, unix_seconds};
 pub use error::{Error, truncated};
 pub use named::Table;

@@ -119,6 +119,11 @@ impl Unit {
         )
     }
 
+    /// Takes on the period of a cell or a note. False if it has another one already.
+    pub(crate) fn adopt(&mut self, period_s: Option<f64>) -> bool {
+        period_s.is_none_or(|other| *self.period_s.get_or_insert(other) == other)
+    }
+
     /// Whether a text speaks of requests.
     pub(crate) fn names_requests(text: &str) -> bool {
         words(text).iter().any(|word| is_in(REQUESTS, word))

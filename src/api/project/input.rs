@@ -20,6 +20,8 @@ pub(crate) struct Input {
     pub(crate) template: Template,
     /// The first warnings about workloads that are not scaled, however many models are made.
     unscaled: OnceLock<Vec<Diagnostic>>,
+    /// How the tables of the first model were read.
+    notes: OnceLock<Vec<Diagnostic>>,
 }
 
 impl Project {
@@ -37,6 +39,7 @@ impl Project {
             file: file.to_owned(),
             template: self.template(file)??,
             unscaled: OnceLock::new(),
+            notes: OnceLock::new(),
         })
     }
 
@@ -222,12 +225,15 @@ impl Input {
         if !unscaled.is_empty() {
             self.unscaled.get_or_init(|| diagnostics(&unscaled));
         }
+        self.notes
+            .get_or_init(|| diagnostics(&loaded.sources.notes()));
         Ok(loaded)
     }
 
     /// About the models that were made so far.
     pub(crate) fn warnings(&self) -> Vec<Diagnostic> {
-        self.unscaled.get().cloned().unwrap_or_default()
+        let both = self.notes.get().into_iter().chain(self.unscaled.get());
+        both.flatten().cloned().collect()
     }
 
     /// The model with these changes, for the search over its assumptions; `None` if it has none.

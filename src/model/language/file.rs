@@ -113,6 +113,7 @@ pub(super) fn read_tree(
             sources.tree = Some(tree);
             model.written.sources = Some(sources.clone().into());
             sources.assumptions = assumed.into_iter().map(|one| one.assumption).collect();
+            sources.notes = cx.notes;
             Ok(Loaded { model, sources })
         }
         _ => Err(sources.report(cx.problems)),

@@ -25,6 +25,7 @@ pub struct Sources {
     /// The same for its `decisions`.
     pub(crate) decisions: Option<Node>,
     pub(crate) assumptions: Vec<Assumption>,
+    pub(crate) notes: Vec<Problem>,
 }
 
 /// A file, or a `--set`.
@@ -92,6 +93,7 @@ impl Sources {
             scenarios: None,
             decisions: None,
             assumptions: Vec::new(),
+            notes: Vec::new(),
         }
     }
 
@@ -163,6 +165,14 @@ impl Sources {
             severity: Severity::Warning,
             ..self.describe(&problem)
         }
+    }
+
+    /// How the files that the model names were read, where it does not show that itself.
+    pub fn notes(&self) -> Vec<Diagnostic> {
+        Vec::from_iter(self.notes.iter().map(|note| Diagnostic {
+            severity: Severity::Advice,
+            ..self.describe(note)
+        }))
     }
 
     fn span_of(&self, path: &str) -> Option<Span> {

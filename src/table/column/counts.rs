@@ -24,16 +24,25 @@ pub struct Period {
     pub length_s: f64,
 }
 
+/// A recording of numbers of requests.
+#[derive(Debug)]
+pub struct Counts {
+    /// The last has no requests.
+    pub periods: Vec<Period>,
+    /// The columns that have their times.
+    pub time_columns: Vec<UsedColumn>,
+    /// The interval and the unit that were read, if the file has others than the model.
+    pub note: Option<String>,
+}
+
 impl Column<'_> {
-    /// The periods of the recording, of which the last has no requests, and the columns with their times. Rows without times
-    /// follow each other by `period_s`.
+    /// Rows without times follow each other by `period_s`.
     ///
     /// # Errors
     /// A number or a time is not valid, or can be read in several ways.
-    pub fn counts(&self, period_s: u32) -> Result<(Vec<Period>, Vec<UsedColumn>), Error> {
+    pub fn counts(&self, period_s: u32) -> Result<Counts, Error> {
         let (decimal, mut rows, mut counts) = (self.decimal_of_counts()?, Vec::new(), Vec::new());
-        let stated = Unit::of(self.heading());
-        let (mut unit, mut dated) = (stated, None);
+        let (mut unit, mut dated) = (Unit::of(self.heading()), None);
         self.each(None, |cell, row| {
             let number = decimal
                 .read(cell)
@@ -41,28 +50,24 @@ impl Column<'_> {
             let number = number.filter(|(number, (_, others))| *number >= 0.0 && others.is_empty());
             let (number, (own, _)) =
                 number.ok_or_else(|| Error::of_cell(cell, "number of 0 or more"))?;
-            if own.is_unclear
-                || own
-                    .period_s
-                    .is_some_and(|it| *unit.period_s.get_or_insert(it) != it)
-            {
+            if own.is_unclear || !unit.adopt(own.period_s) {
                 return Err(Error::of_cell(cell, "number in the unit of its column"));
             }
             if !dated.get_or_insert_with(|| self.dated(row)).is_empty() {
                 rows.push(row.clone());
             }
-            counts.push(number * own.factor * stated.factor);
+            counts.push(number * own.factor * unit.factor);
             Ok(number)
         })?;
         self.check_not_cumulative(&counts)?;
         let (dated, period) = (dated.unwrap_or_default(), i64::from(period_s) * SECOND);
+        let has_other_unit = unit.period_s.is_some_and(|own| own != f64::from(period_s));
         let times = match self.times(&dated, &rows)? {
             Some(times) => times,
-            None if unit.period_s.is_some_and(|own| own != f64::from(period_s)) => {
-                return Err(Error::new(format!(
-                    "the column is in {unit}, which differs from the model's `unit`"
-                ))
-                .help("correct `unit`, or add a column with the time of each row"));
+            None if has_other_unit => {
+                let why = format!("the column is in {unit}, which differs from the model's `unit`");
+                return Err(Error::new(why)
+                    .help("correct `unit`, or add a column with the time of each row"));
             }
             None => Vec::from_iter((0..counts.len() as i64).map(|row| row * period)),
         };
@@ -74,27 +79,29 @@ impl Column<'_> {
         if by_time.len() < times.len() {
             self.check_repetitions(&rows, &times, interval)?;
         }
+        let seconds = interval as f64 / 1e9;
         let is_count = words(self.heading()).iter().any(|word| is_in(COUNTS, word));
-        if unit.period_s.is_none()
-            && !is_count
-            && interval != period
-            && counts.iter().any(|it| it.fract() != 0.0)
-        {
-            let seconds = interval as f64 / 1e9;
-            return Err(Error::new(format!(
-                "the column may have the requests in each {seconds} s, or their rate"
-            ))
-            .help("call it `count`, or add its unit to its name, as in `web (req/s)`"));
+        let may_be_rates = !is_count && counts.iter().any(|it| it.fract() != 0.0);
+        if unit.period_s.is_none() && interval != period && may_be_rates {
+            let why =
+                format!("the column may have the requests in each {seconds} s, or their rate");
+            return Err(Error::new(why)
+                .help("call it `count`, or add its unit to its name, as in `web (req/s)`"));
         }
-        let columns = dated
-            .iter()
-            .flat_map(|it| [Some(it.index), it.time_of_day])
-            .flatten();
-        let used = columns.map(|index| UsedColumn {
-            index,
-            ..self.used()
-        });
-        Ok((periods(&by_time, interval, unit.period_s), used.collect()))
+        let periods = periods(&by_time, interval, unit.period_s);
+        unit.period_s.get_or_insert(seconds);
+        let note = format!(
+            "the times beside this column have an interval of {seconds} s, and its numbers are read as {unit}"
+        );
+        let indices = dated.iter().flat_map(|it| [Some(it.index), it.time_of_day]);
+        let used = self.used();
+        Ok(Counts {
+            periods,
+            time_columns: Vec::from_iter(
+                indices.flatten().map(|index| UsedColumn { index, ..used }),
+            ),
+            note: (interval != period || has_other_unit).then_some(note),
+        })
     }
 
     /// Under the heading `count`, numbers are whole, so the sign in `1,234` separates thousands.
@@ -215,7 +222,8 @@ mod tests {
     fn rates(text: &str) -> Result<Vec<(u64, f64)>, Error> {
         let read = |text| {
             let column = Column::find(text, "2", None, |_| String::new())?;
-            let (periods, mut used) = column.counts(60)?;
+            let counts = column.counts(60)?;
+            let (periods, mut used) = (counts.periods, counts.time_columns);
             used.push(column.used());
             let rates = periods
                 .iter()
@@ -264,6 +272,26 @@ mod tests {
             rates("day,n,hour\n2026-03-14,3600,23\n2026-03-15,7200,0").unwrap(),
             [(0, 1.0), (3600, 2.0), (7200, 0.0)]
         );
+    }
+
+    #[test]
+    fn an_interval_or_a_unit_that_the_model_does_not_state_is_named() {
+        for (text, read) in [
+            (
+                "at,n\n12:00,6\n12:05,3\n12:20,9",
+                Some(("300 s", "req/5 min")),
+            ),
+            ("at,rpm\n12:00:00,6\n12:00:15,3", Some(("15 s", "req/min"))),
+            ("at,rps\n12:00,6\n12:01,3", Some(("60 s", "req/s"))),
+            ("at,n\n12:00,6\n12:01,3", None),
+            ("label,n\na,6\nb,3", None),
+        ] {
+            let column = Column::find(text, "2", None, |_| String::new()).unwrap();
+            let expected = read.map(|(interval, unit)| {
+                format!("the times beside this column have an interval of {interval}, and its numbers are read as {unit}")
+            });
+            assert_eq!(column.counts(60).unwrap().note, expected, "{text}");
+        }
     }
 
     #[test]

@@ -12,7 +12,7 @@ use crate::{DayOrder, Decimal, Error, nanoseconds, split};
 use header::ColumnPosition;
 use total::LastRow;
 
-pub use counts::Period;
+pub use counts::{Counts, Period};
 pub use used::{UsedColumn, only_columns};
 
 /// A column that was found.

@@ -33,9 +33,7 @@ impl Layout<'_> {
             if scales && !is_complete && unit.factor == 1.0 {
                 unit.factor = note.factor;
             }
-            let has_other_period =
-                period.is_some_and(|own| *unit.period_s.get_or_insert(own) != own);
-            if has_other_period || scales && note.factor != unit.factor && !is_named {
+            if !unit.adopt(period) || scales && note.factor != unit.factor && !is_named {
                 let help = format!(
                     "{RENAME}, and confirm it with `--demand-column {}`",
                     column.number
@@ -230,10 +228,7 @@ fn load(cell: &Cell, decimal: Decimal, unit: &mut Unit) -> Result<f64, Error> {
     let (number, rest) =
         read.ok_or_else(|| cell.wrong("is no number of requests above 0").help(EXAMPLE))?;
     let own = Unit::of(rest);
-    let has_other_period = own
-        .period_s
-        .is_some_and(|it| *unit.period_s.get_or_insert(it) != it);
-    if own.is_unclear || has_other_period || own.factor != 1.0 && unit.factor != 1.0 {
+    if own.is_unclear || !unit.adopt(own.period_s) || own.factor != 1.0 && unit.factor != 1.0 {
         return Err(cell
             .wrong("has another unit than its column")
             .help("write all its numbers in one unit"));

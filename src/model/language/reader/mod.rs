@@ -42,6 +42,8 @@ pub(crate) struct Reader<'a> {
     /// Help for a key in the wrong map; only the whole language knows the right one.
     pub(crate) belongs: fn(&str) -> Option<String>,
     pub(crate) problems: Vec<Problem>,
+    /// How files were read, where the model does not show it.
+    pub(crate) notes: Vec<Problem>,
     /// The number of steps read so far.
     pub(crate) steps: u32,
     /// How deep the current step is nested.
@@ -77,6 +79,7 @@ impl<'a> Reader<'a> {
             registry,
             belongs,
             problems: Vec::new(),
+            notes: Vec::new(),
             steps: 0,
             depth: 0,
             work: 1.0,

@@ -6,6 +6,7 @@ use crate::language::measured::{self, Recording};
 use crate::language::quantity::PositiveNumber;
 use crate::language::reader::{Reader, Spanned, Value};
 use crate::language::shape::{record, words};
+use crate::syntax::problem::Problem;
 use crate::syntax::tree::{Node, truncated};
 use crate::types::{RateProfile, RateSegment, Source};
 use clock::{Duration, Instant};
@@ -93,11 +94,13 @@ pub(super) fn resolve_trace(trace: &TraceShape, cx: &mut Reader<'_>) -> Option<S
                 cx.problem(start.span, "`start` needs a column of times")
                     .help("numbers of arrivals begin with the first period");
             }
-            let (periods, dates) = column.read(cx, |cells| cells.counts(period))?;
-            for column in dates {
+            let counts = column.read(cx, |cells| cells.counts(period))?;
+            for column in counts.time_columns {
                 cx.files.note_column(&trace.file, column);
             }
-            Some(rates(&periods, trace.scale.0))
+            let note = counts.note.map(|it| Problem::new(trace.column.span, it));
+            cx.notes.extend(note);
+            Some(rates(&counts.periods, trace.scale.0))
         }
     }
 }

@@ -373,6 +373,10 @@ fn recorded_counts_follow_their_dates() {
         Vec::from_iter(rates),
         [(0.0, 0.4), (300.0, 0.0), (600.0, 0.1), (900.0, 0.0)]
     );
+    let [note] = &loaded.sources.notes()[..] else {
+        panic!("the interval is not the model's, and is named once");
+    };
+    assert!(note.message().contains("an interval of 300 s"));
 }
 
 proptest! {
