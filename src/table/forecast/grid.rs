@@ -1,6 +1,7 @@
 //! The cells of a forecast, from a CSV file or a sheet.
 
 use crate::error::quoted;
+use crate::rows::{Row, Rows, separator_of};
 use crate::{Decimal, Error, Unit, split};
 use itertools::Itertools;
 use std::collections::BTreeMap;
@@ -50,6 +51,19 @@ pub(super) struct Grid {
 
 impl Grid {
     pub(super) const MAX_CELLS: usize = 200_000;
+
+    pub(super) fn of_text(text: &str) -> Result<Self, Error> {
+        let separator = separator_of(text);
+        let rows = Rows::of_text(text, separator).all(Self::MAX_CELLS + 1)?;
+        let cells = rows.into_iter().flat_map(|Row { line, cells }| {
+            let numbered = (1..).zip(cells);
+            numbered.map(move |(column, text)| Cell { line, column, text })
+        });
+        match separator {
+            ';' => Self::of(cells, Decimal::Comma),
+            _ => Self::of(cells, Decimal::Point),
+        }
+    }
 
     pub(super) fn of(cells: impl Iterator<Item = Cell>, decimal: Decimal) -> Result<Self, Error> {
         let filled = cells

@@ -120,6 +120,11 @@ impl<'a> Layout<'a> {
             .map(|(_, cells)| cells)
     }
 
+    /// Whether the months run across, and these cells are a line above them.
+    pub(super) fn is_above_months(&self, cells: &[Cell]) -> bool {
+        self.is_turned && cells[0].line < self.all()[self.months][0].line
+    }
+
     pub(super) fn dated_rows(&self) -> impl Iterator<Item = usize> + Clone {
         self.dates.iter().positions(Option::is_some)
     }
@@ -160,12 +165,10 @@ impl<'a> Layout<'a> {
         let headings = self.heading_rows();
         let lack_years = self.dates.iter().flatten().all(|date| date.lacks_year());
         // Above months that run across, a line without numbers is a title.
-        let is_title = |cells: &[Cell]| {
-            self.is_turned
-                && cells[0].line < self.all()[self.months][0].line
-                && !cells.iter().any(Cell::is_number)
-        };
-        let each = self.others().filter(|cells| !is_title(cells)).map(|cells| {
+        let others = self
+            .others()
+            .filter(|cells| !self.is_above_months(cells) || cells.iter().any(Cell::is_number));
+        let each = others.map(|cells| {
             let parts = headings.iter().filter_map(|row| {
                 // A heading above several others stands only in the first of their columns.
                 let is_above = !self.is_turned && Some(row) != headings.last();

@@ -12,9 +12,8 @@ mod tests;
 mod workbook;
 
 use crate::error::quoted;
-use crate::rows::{Rows, separator_of};
-use crate::{Decimal, Error, Unit, decode};
-use grid::{Cell, Grid};
+use crate::{Error, Unit, decode};
+use grid::Grid;
 use itertools::Itertools;
 use layout::{Column, Layout};
 
@@ -88,20 +87,7 @@ pub fn read(bytes: &[u8], wanted: Wanted<'_>) -> Result<Forecast, Error> {
         return Err(Error::new("only a workbook has sheets").help("leave out `--demand-sheet`"));
     }
     let text = decode(bytes).map_err(|why| Error::new(why.to_string()))?;
-    let separator = separator_of(&text);
-    let rows = Rows::of_text(&text, separator).all(Grid::MAX_CELLS + 1)?;
-    let cells = rows.into_iter().flat_map(|row| {
-        let line = row.line;
-        (1..)
-            .zip(row.cells)
-            .map(move |(column, text)| Cell { line, column, text })
-    });
-    let decimal = if separator == ';' {
-        Decimal::Comma
-    } else {
-        Decimal::Point
-    };
-    of_grid(&Grid::of(cells, decimal)?, wanted)
+    of_grid(&Grid::of_text(&text)?, wanted)
 }
 
 fn of_grid(grid: &Grid, wanted: Wanted<'_>) -> Result<Forecast, Error> {

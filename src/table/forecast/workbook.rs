@@ -77,7 +77,7 @@ pub(super) fn read(bytes: &[u8], wanted: Wanted<'_>) -> Result<Forecast, Error> 
         .filter(|(_, grid)| grid.as_ref().is_ok_and(|it| Layout::of(it).is_ok()));
     forecast.warnings.extend(dated.map(|(other, _)| {
         format!(
-            "the sheet {} is left out, as none of its headings names a demand",
+            "the sheet {} is left out, as no heading beside its months names a demand",
             quoted(&other.name)
         )
     }));
@@ -91,10 +91,9 @@ fn may_be_forecast(grid: &Grid, wanted: Wanted<'_>) -> bool {
         return cells.clone().any(Cell::is_number)
             && cells.any(|it| is_in(OF_MONTHS, &it.text.to_lowercase()));
     };
-    layout
-        .columns()
-        .iter()
-        .any(|column| column.may_be_demand(wanted.workloads))
+    // Figures above the months are a table of their own, such as the inputs of formulas.
+    let mut columns = layout.columns().into_iter();
+    columns.any(|it| it.may_be_demand(wanted.workloads) && !layout.is_above_months(it.cells))
 }
 
 fn grid(book: &mut Book<'_>, name: &str) -> Result<Grid, Error> {
@@ -174,4 +173,19 @@ fn text(value: &DataRef<'_>, format: &str) -> Option<String> {
         // Three decimals could pass for a separator of thousands.
         unit => format!("{number:.6} {unit}"),
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn inputs_above_the_months_make_no_forecast_of_a_sheet() {
+        let with_last_line = |label: &str| {
+            let text = format!("peak req/s,60,70\nmonth,2027-03,2027-04\n{label},1,2");
+            may_be_forecast(&Grid::of_text(&text).unwrap(), Wanted::default())
+        };
+        assert!(!with_last_line("seasonality"));
+        assert!(with_last_line("peak req/s"));
+    }
 }
