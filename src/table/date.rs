@@ -32,8 +32,8 @@ const TIMES: [&str; 5] = [
     "%H:%M",
     "%H%M%S%.f",
 ];
-/// `%Y` also takes a short year, or a day.
-pub(crate) const YEARS: std::ops::RangeInclusive<i32> = 1900..=2199;
+/// Other numbers are no years: `%Y` also takes a short year, or a day.
+pub(crate) const YEARS: std::ops::RangeInclusive<u32> = 1900..=2199;
 
 /// The days of a spreadsheet in the years from 2000 to 2064.
 const SPREADSHEET_DAYS: std::ops::Range<f64> = 36_526.0..60_000.0;
@@ -125,7 +125,7 @@ fn day_in<'c>(cell: &'c str, formats: &[&str]) -> Option<(NaiveDate, &'c str)> {
         let (day, rest) = NaiveDate::parse_and_remainder(text, format).ok()?;
         let is_whole =
             format.ends_with('T') || !rest.starts_with(|sign: char| sign.is_ascii_digit());
-        (YEARS.contains(&day.year()) && is_whole).then_some((day, rest))
+        (YEARS.contains(&day.year().try_into().ok()?) && is_whole).then_some((day, rest))
     })
 }
 

@@ -1,8 +1,8 @@
 //! An internal part of Stormglass, which reads every text file and table. What a file shows is used. What it leaves open is
 //! refused, with the line and what to do.
 //!
-//! `text` decodes bytes, and `rows` splits them. `number`, `date` and `unit` read one cell or heading. A [`Table`] has the columns
-//! that another program has named, a [`Column`] is one that a model names, and [`forecast`] finds its own.
+//! `text` decodes bytes, and `rows` splits them. `number`, `date`, `unit` and `words` read one cell or heading. A [`Table`] has the
+//! columns that another program has named, a [`Column`] is one that a model names, and [`forecast`] finds its own.
 
 mod column;
 mod date;
@@ -13,6 +13,7 @@ mod number;
 mod rows;
 mod text;
 mod unit;
+mod words;
 
 pub use column::{Column, Counts, Period, UsedColumn, only_columns};
 pub use date::{DayOrder, Timestamp, TimestampKind, clock_changes, unix_seconds};

@@ -1,5 +1,6 @@
 //! The units that headings and cells name: those of a time, and those of a rate.
 
+use crate::words::{is_in, words};
 use itertools::Itertools;
 use std::fmt;
 
@@ -149,27 +150,6 @@ impl fmt::Display for Unit {
             count => write!(f, "req/{count} {name}"),
         }
     }
-}
-
-/// In lower case. A slash is the word `per`, and each Chinese or Japanese sign of a unit is a word.
-pub(crate) fn words(text: &str) -> Vec<String> {
-    let spaced = String::from_iter(text.to_lowercase().chars().map(|sign| match sign {
-        '/' => " per ".to_owned(),
-        '×' => "x".to_owned(),
-        _ if "每毎秒分时時天千万".contains(sign) => format!(" {sign} "),
-        _ => sign.to_string(),
-    }));
-    // These scripts have no spaces, also before a Latin word.
-    let runs = spaced
-        .chars()
-        .chunk_by(|sign| (sign.is_alphanumeric(), *sign >= '\u{2e80}'));
-    let words = runs.into_iter().filter(|((is_word, _), _)| *is_word);
-    words.map(|(_, signs)| signs.collect()).collect()
-}
-
-/// Whether a list with spaces has a word.
-pub(crate) fn is_in(list: &str, word: &str) -> bool {
-    list.split(' ').any(|own| own == word)
 }
 
 fn value_in(table: &[(f64, &str)], word: &str) -> Option<f64> {

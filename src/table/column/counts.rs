@@ -5,7 +5,7 @@ use super::total::names_a_total;
 use super::{Column, UsedColumn};
 use crate::date::{SECOND, clock_changes};
 use crate::error::quoted;
-use crate::unit::{is_in, words};
+use crate::words::{is_in, words};
 use crate::{Decimal, Error, Row, Unit};
 use itertools::Itertools;
 use std::collections::{BTreeMap, BTreeSet};

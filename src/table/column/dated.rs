@@ -3,7 +3,7 @@
 use super::Column;
 use crate::date::{SECOND, clock, spreadsheet_seconds, unix_seconds};
 use crate::error::quoted;
-use crate::unit::{is_in, words};
+use crate::words::{is_in, words};
 use crate::{DayOrder, Error, Row, Timestamp, TimestampKind};
 use itertools::Itertools;
 

@@ -3,6 +3,7 @@
 
 use crate::error::quoted;
 use crate::rows::{MAX_TITLES, NO_SEPARATOR, Row, Rows, first_lines, separator_of};
+use crate::words::{is_formula_error, is_in, is_placeholder};
 use crate::{Decimal, Error};
 
 /// A column of a sheet.
@@ -134,10 +135,7 @@ fn by_number(top_rows: &[Row], index: usize) -> Result<ColumnPosition, Error> {
 
 /// Whether a cell is a value (a number, a date, or a sign for a missing one) rather than a name.
 fn is_value(cell: &str) -> bool {
-    const MISSING: [&str; 10] = [
-        "n/a", "na", "nan", "null", "none", "nil", "inf", "infinity", "-", "--",
-    ];
-    const ABOUT: [&str; 6] = ["about", "around", "ca", "circa", "approx", "roughly"];
+    const ABOUT: &str = "about around ca circa approx roughly";
     let begins =
         cell.trim_start_matches(['+', '-', '.', ',', '[', '−', '~', '≈', '<', '>', '$', '€']);
     // A fraction among words is a value with a remark; a name has whole numbers at most.
@@ -146,12 +144,13 @@ fn is_value(cell: &str) -> bool {
     let written_on = words.clone().any(fraction)
         || words.next().is_some_and(|first| {
             let first = first.trim_end_matches('.').to_lowercase();
-            ABOUT.contains(&&*first) && words.any(|word| word.parse::<f64>().is_ok())
+            is_in(ABOUT, &first) && words.any(|word| word.parse::<f64>().is_ok())
         });
     begins.starts_with(|c: char| c.is_numeric())
         || written_on
-        || cell.starts_with('#') && cell.ends_with(['!', '?', 'A'])
-        || MISSING.contains(&&*cell.to_lowercase())
+        || cell.parse::<f64>().is_ok()
+        || is_formula_error(cell)
+        || is_placeholder(cell)
 }
 
 /// The separator of a file, whose commas may be the decimal signs of its only column. If they may as well separate two

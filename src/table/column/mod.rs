@@ -10,7 +10,7 @@ use crate::error::quoted;
 use crate::rows::{NO_SEPARATOR, Row, Rows};
 use crate::{DayOrder, Decimal, Error, nanoseconds, split};
 use header::ColumnPosition;
-use total::LastRow;
+use total::Tally;
 
 pub use counts::{Counts, Period};
 pub use used::{UsedColumn, only_columns};
@@ -106,7 +106,7 @@ impl<'t> Column<'t> {
         unit: Option<f64>,
         mut value: impl FnMut(&str, &Row) -> Result<f64, Error>,
     ) -> Result<(), Error> {
-        let (mut count, mut sum, mut last) = (0u64, 0.0, LastRow::default());
+        let mut tally = Tally::default();
         let (mut rows, mut is_first, index) = (self.rows(), true, self.position.index);
         while let Some(row) = rows.next()? {
             let cell = row.cell(index);
@@ -130,14 +130,15 @@ impl<'t> Column<'t> {
                 return Err(error.help("fill it in, or remove the line from the file"));
             }
             let number = value(cell, row).map_err(|error| error.at(row.line))?;
-            last.keep(number, sum, count, index, row);
-            count += 1;
-            sum += number;
+            tally.add(row, index, number);
         }
-        if count == 0 {
+        if let Some(line) = tally.total {
+            let error = Error::new("the last row looks like a total of the others").at(line);
+            return Err(error.help("remove it from the file"));
+        } else if tally.count == 0 {
             return Err(Error::new("the file has no rows"));
         }
-        last.check()
+        Ok(())
     }
 
     /// Checks that a unit in the heading, as in `latency (s)`, agrees with the model.

@@ -2,11 +2,11 @@
 
 use super::grid::Cell;
 use crate::Error;
-use crate::unit::is_in;
+use crate::date::YEARS;
+use crate::words::is_in;
 use chrono::{Datelike, NaiveDate, Weekday};
 use itertools::Itertools;
 use pure_rust_locales as locales;
-use std::ops::RangeInclusive;
 
 /// The names of the months in each language that is read. Polish and Russian have a second form, for a month without a day.
 const MONTH_NAMES: [&[&str]; 16] = [
@@ -39,7 +39,6 @@ const OTHER_SPELLINGS: [(u32, &str); 6] = [
 /// The words of a date that say nothing about its month.
 const FILLERS: &str = "de del of st nd rd th er m 年 月 月份 日 년 월 일 г";
 const SEPARATORS: &str = "-–/.,'’_*";
-const YEARS: RangeInclusive<u32> = 1900..=2199;
 /// Beside the name of a month, a lower number is a day: no forecast is for the years before 2020.
 const FIRST_SHORT_YEAR: u32 = 20;
 /// Without a year, a month follows the one above it by at most so many. More would as likely be a step back.

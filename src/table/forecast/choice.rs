@@ -3,16 +3,15 @@
 use super::layout::Column;
 use super::{EXAMPLE, Wanted};
 use crate::error::quoted;
-use crate::unit::{is_in, words};
+use crate::words::{TOTALS, is_in, words};
 use crate::{Error, Unit};
 use itertools::Itertools;
 
 const PEAK: &str = "peak max spitze spitzenlast pointe pic pico picco piek topp пик 峰值 ピーク";
 const FORECAST: &str =
     "forecast forecasted projected expected demand plan planned prognose prévision previsión 预测";
-const TOTAL: &str = "total sum all overall gesamt summe totale totaal 合计 总计 合計";
 /// These say nothing of what a column has.
-const FILLERS: &str = "load traffic rate of in x workload workloads today";
+const FILLERS: &str = "all load traffic rate of in x workload workloads today";
 /// With one of these as its whole heading, a column has multiples of today's peak.
 const MULTIPLES: &str = "multiplier multiple factor faktor";
 /// A heading with a word that begins so is about something other than the demand, whatever its unit.
@@ -44,6 +43,10 @@ impl Column<'_> {
         others.any(|word| stems.split(' ').any(|stem| word.starts_with(stem)))
     }
 
+    fn is_total(&self) -> bool {
+        is_total(&self.heading.text)
+    }
+
     fn is_other_figure(&self, workloads: &[&str]) -> bool {
         self.heading.text.contains('%') || self.is_about(OTHER_FIGURES, workloads)
     }
@@ -69,7 +72,7 @@ impl Column<'_> {
 
     /// Whether its heading may be that of a part of the demand.
     fn is_named_part(&self) -> bool {
-        self.has_own_name() && !self.says(TOTAL)
+        self.has_own_name() && !self.is_total()
     }
 
     fn is_clearly_demand(&self) -> bool {
@@ -232,7 +235,7 @@ fn beside_a_peak_rate<'c>(
     rivals.retain(|it| match it.unit.period_s {
         Some(_) if !it.is_rate() => false,
         Some(_) if it.says(PEAK) || it.has_own_name() => true,
-        _ => it.says(FORECAST) || has_parts && (it.names_one_of(workloads) || it.says(TOTAL)),
+        _ => it.says(FORECAST) || has_parts && (it.names_one_of(workloads) || it.is_total()),
     });
     rivals
 }
@@ -247,7 +250,7 @@ fn unmatched<'c>(
 ) -> Option<&'c Column<'c>> {
     if parts.is_empty() {
         let (first, _) = rivals.iter().filter(|it| it.is_named_part()).next_tuple()?;
-        let has_total = rivals.iter().any(|it| it.says(TOTAL));
+        let has_total = rivals.iter().any(|it| it.is_total());
         return (has_total && !workloads.is_empty()).then_some(first);
     }
     let have_units = parts.iter().all(|(_, it)| it.is_rate());
@@ -311,11 +314,13 @@ pub(super) fn workload<'w>(text: &str, workloads: &[&'w str]) -> Option<&'w str>
 }
 
 pub(super) fn is_total(label: &str) -> bool {
-    words(label).iter().any(|word| is_in(TOTAL, word))
+    words(label)
+        .iter()
+        .any(|word| is_in(TOTALS, word) || word == "all")
 }
 
 fn is_about_demand(word: &str) -> bool {
-    [PEAK, FORECAST, TOTAL, FILLERS]
+    [PEAK, FORECAST, TOTALS, FILLERS]
         .iter()
         .any(|list| is_in(list, word))
 }

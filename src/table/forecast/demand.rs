@@ -5,15 +5,13 @@ use super::grid::Cell;
 use super::layout::{Column, Layout};
 use super::{Demand, EXAMPLE, Month, Wanted};
 use crate::error::quoted;
-use crate::unit::{is_in, words};
+use crate::words::{is_in, is_placeholder, sums_up, words};
 use crate::{Decimal, Error, Unit, split};
 use itertools::{Itertools, izip};
 use std::collections::BTreeMap;
 
-/// What people and programs write where they have no number.
-const PLACEHOLDERS: &str = " - – ? tbd n/a na nan null";
 /// A row whose label has one of these words sums up others, or stands for no month of the plan.
-const SUMMARIES: &str = "total sum average avg mean max min peak fy h year actual actuals baseline today current gesamt summe 合计 总计 合計 平均";
+const NO_MONTHS: &str = "max min peak fy h year actual actuals baseline today current";
 
 impl Layout<'_> {
     /// The unit of a column: that of its heading, completed by the notes. The heading of a column that the user has named
@@ -114,7 +112,7 @@ impl Layout<'_> {
         let mut lines = BTreeMap::new();
         for (&row, first, &(label, date)) in izip!(&rows, firsts, &dates) {
             let (cell, without_remark) = (&cells[row], label.text.split('(').next().map(str::trim));
-            if is_in(PLACEHOLDERS, &cell.text.to_lowercase()) {
+            if cell.text.is_empty() || is_placeholder(&cell.text) {
                 empty.push(label);
                 continue;
             } else if let Some(line) = lines.insert((first, without_remark), label.line) {
@@ -206,12 +204,15 @@ impl Layout<'_> {
             .into_iter()
             .chain([self.months])
             .map(|at| &self.all()[at][row].text);
-        let is_listed = |word: &String| is_in(SUMMARIES, word.trim_end_matches(char::is_numeric));
+        let is_listed = |word: &str| sums_up(word) || is_in(NO_MONTHS, word);
         calendar::year(&self.all()[self.months][row].text).is_some()
             || labels.any(|label| {
                 let is_month =
                     Date::of(label.split_whitespace().next().unwrap_or_default()).is_some();
-                !is_month && words(label).iter().any(is_listed)
+                !is_month
+                    && words(label)
+                        .iter()
+                        .any(|word| is_listed(word.trim_end_matches(char::is_numeric)))
             })
     }
 }

@@ -2,6 +2,7 @@
 
 use crate::error::quoted;
 use crate::rows::{Row, Rows, separator_of};
+use crate::words::is_formula_error;
 use crate::{Decimal, Error, Unit, split};
 use itertools::Itertools;
 use std::collections::BTreeMap;
@@ -27,12 +28,9 @@ impl Cell {
     pub(super) fn is_number(&self) -> bool {
         let (number, rest) = split(self.figure());
         let has_digit = number.contains(|sign: char| sign.is_ascii_digit());
-        let is_broken = self.text.starts_with('=')
-            || self.text.starts_with('#') && self.text.ends_with(['!', '?', 'A']);
-        is_broken
-            || has_digit
-                && !rest.contains(char::is_numeric)
-                && Unit::with_other_words(rest).1.is_empty()
+        let has_only_unit =
+            !rest.contains(char::is_numeric) && Unit::with_other_words(rest).1.is_empty();
+        has_digit && has_only_unit || self.text.starts_with('=') || is_formula_error(&self.text)
     }
 
     /// An error that quotes it, and goes on to say what it is.

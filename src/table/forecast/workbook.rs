@@ -4,7 +4,7 @@ use super::grid::{Cell, Grid};
 use super::layout::Layout;
 use super::{Forecast, Wanted, of_grid};
 use crate::error::quoted;
-use crate::unit::is_in;
+use crate::words::is_in;
 use crate::{Decimal, Error};
 use calamine::{DataRef, Reader, SheetType, SheetVisible, Xlsx, XlsxError};
 use itertools::{Itertools, iproduct};
