@@ -138,7 +138,7 @@ impl<'a> Rows<'a> {
 }
 
 /// The first lines that are not empty.
-pub(crate) fn first_lines(text: &str) -> impl Iterator<Item = &str> {
+pub(crate) fn first_lines(text: &str) -> impl Iterator<Item = &str> + Clone {
     let lines = text
         .split(['\n', '\r'])
         .filter(|line| !line.trim().is_empty());

@@ -109,7 +109,7 @@ impl Column<'_> {
         self.decimal().or_else(|error| {
             let is_whole = Unit::of(self.heading()).period_s.is_none()
                 && words(self.heading()).iter().any(|it| it == "count");
-            let signs = self.cells(self.position.index).map(|(_, cell)| cell);
+            let signs = self.cells().map(|(_, cell)| cell);
             let signs = signs.filter(|cell| cell.contains(['.', ',']));
             let open = signs.map(|cell| (Decimal::shown_by(&cell), cell.contains(',')));
             match open.dedup().exactly_one() {

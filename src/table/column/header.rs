@@ -5,6 +5,7 @@ use crate::error::quoted;
 use crate::rows::{MAX_TITLES, NO_SEPARATOR, Row, Rows, first_lines, separator_of};
 use crate::words::{is_formula_error, is_in, is_placeholder};
 use crate::{Decimal, Error};
+use itertools::Itertools;
 
 /// A column of a sheet.
 pub(super) struct ColumnPosition {
@@ -16,6 +17,18 @@ pub(super) struct ColumnPosition {
     pub(super) width: usize,
     /// Empty without one.
     pub(super) header: Row,
+}
+
+impl ColumnPosition {
+    fn below(top_rows: &[Row], first: usize, index: usize) -> Self {
+        let header = top_rows[..first].last();
+        Self {
+            index,
+            first,
+            width: header.unwrap_or(&top_rows[0]).width(),
+            header: header.cloned().unwrap_or_default(),
+        }
+    }
 }
 
 /// Finds a column by its name in the header, or by its number from 1. `suggest` gives the help for a name that is not among some.
@@ -38,14 +51,9 @@ pub(super) fn find(
 
 /// Whether a row may follow these titles: titles have fewer cells, or an empty line after them.
 fn may_follow(above: &[Row], head: &Row) -> bool {
-    let mut lines = above
-        .iter()
-        .skip(1)
-        .map(|next| next.line)
-        .chain([head.line]);
-    above.iter().all(|title| {
-        let gap = lines.next().is_some_and(|next| next > title.line + 1);
-        gap || title.filled().count() < head.filled().count()
+    let mut with_next = above.iter().chain([head]).tuple_windows();
+    with_next.all(|(title, next)| {
+        next.line > title.line + 1 || title.filled().count() < head.filled().count()
     })
 }
 
@@ -54,55 +62,40 @@ fn by_name(
     name: &str,
     suggest: impl Fn(&[&str]) -> String,
 ) -> Result<ColumnPosition, Error> {
-    let same = |cell: &String| cell == name;
-    let alike = |cell: &String| cell.to_lowercase() == name.trim().to_lowercase();
-    let found = |is: &dyn Fn(&String) -> bool| {
-        let headers = top_rows.iter().enumerate();
-        let mut headers = headers.filter(|(row, head)| {
-            // A header may have several rows, as those of CloudWatch have.
-            let above = &top_rows[..*row];
-            may_follow(above, head) || !above.iter().flat_map(Row::filled).any(is_value)
-        });
-        headers.find(|(_, head)| head.cells.iter().any(is))
-    };
-    let exact = found(&same);
-    let is: &dyn Fn(&String) -> bool = if exact.is_some() { &same } else { &alike };
-    let Some((row, head)) = exact.or_else(|| found(&alike)) else {
+    // A header may have several rows, as those of CloudWatch have.
+    let headers = top_rows.iter().enumerate().filter(|(row, head)| {
+        let above = &top_rows[..*row];
+        may_follow(above, head) || !above.iter().flat_map(Row::filled).any(is_value)
+    });
+    let lower = name.trim().to_lowercase();
+    let exact = first_with(headers.clone(), |cell| cell == name);
+    let Some((row, indices)) =
+        exact.or_else(|| first_with(headers, |cell| cell.to_lowercase() == lower))
+    else {
         // The header is the first row that has the most cells.
-        let header = top_rows
-            .iter()
-            .rev()
-            .max_by_key(|head| head.filled().count());
+        let header = top_rows.iter().rev().max_by_key(|it| it.filled().count());
         let known = Vec::from_iter(header.into_iter().flat_map(Row::filled));
         let message = format!("the file has no column {}", quoted(name));
         return Err(Error::new(message).help(suggest(&known)));
     };
-    let mut columns = (0..head.cells.len()).filter(|index| is(&head.cells[*index]));
-    match (columns.next(), columns.next()) {
-        (Some(index), None) => Ok(ColumnPosition {
-            index,
-            first: row + 1,
-            width: head.width(),
-            header: head.clone(),
-        }),
-        (first, second) => {
-            let number = |index: Option<usize>| index.map_or(0, |index| index + 1);
-            let (first, second) = (number(first), number(second));
-            Err(
-                Error::new(format!("the file has two columns {}", quoted(name))).help(format!(
-                    "use the column's number instead: {first} or {second}"
-                )),
-            )
-        }
+    if let Some((one, other)) = indices.iter().map(|index| index + 1).next_tuple() {
+        let error = Error::new(format!("the file has two columns {}", quoted(name)));
+        return Err(error.help(format!("use the column's number instead: {one} or {other}")));
     }
+    Ok(ColumnPosition::below(top_rows, row + 1, indices[0]))
+}
+
+/// The position of the first of some rows that has such cells, and their positions in it.
+fn first_with<'r>(
+    rows: impl Iterator<Item = (usize, &'r Row)>,
+    is_wanted: impl Fn(&String) -> bool,
+) -> Option<(usize, Vec<usize>)> {
+    rows.map(|(at, row)| (at, Vec::from_iter(row.cells.iter().positions(&is_wanted))))
+        .find(|(_, cells)| !cells.is_empty())
 }
 
 fn by_number(top_rows: &[Row], index: usize) -> Result<ColumnPosition, Error> {
-    let most = top_rows
-        .iter()
-        .map(|head| head.cells.len())
-        .max()
-        .unwrap_or(0);
+    let most = top_rows.iter().map(|it| it.cells.len()).fold(0, usize::max);
     if index >= most {
         return Err(Error::new(format!("the file has no column {}", index + 1))
             .help(format!("its columns are numbered from 1 to {most}")));
@@ -120,17 +113,7 @@ fn by_number(top_rows: &[Row], index: usize) -> Result<ColumnPosition, Error> {
         _ if may_follow(&top_rows[..texts - 1], &top_rows[texts - 1]) => texts,
         _ => 1,
     };
-    let head = &top_rows[first.saturating_sub(1)];
-    Ok(ColumnPosition {
-        index,
-        first,
-        width: head.width(),
-        header: if first > 0 {
-            head.clone()
-        } else {
-            Row::default()
-        },
-    })
+    Ok(ColumnPosition::below(top_rows, first, index))
 }
 
 /// Whether a cell is a value (a number, a date, or a sign for a missing one) rather than a name.
@@ -161,32 +144,20 @@ pub(super) fn separator(text: &str, column: &str, given: Option<Decimal>) -> Res
     if separator != ',' || other_column || given == Some(Decimal::Point) {
         return Ok(separator);
     }
-    let (mut with, mut without) = (None, false);
-    for line in first_lines(text) {
-        let digits = |part: &str| !part.is_empty() && part.bytes().all(|b| b.is_ascii_digit());
-        let line = line.trim();
-        match line.split_once(',') {
-            None => without = true,
-            Some((whole, fraction))
-                if digits(whole.trim_start_matches('-')) && digits(fraction) =>
-            {
-                with = with.or(Some(line));
-            }
-            // A time of day with a fraction, not a second column.
-            Some((time, fraction))
-                if time.contains(':')
-                    && time.ends_with(|c: char| c.is_ascii_digit())
-                    && digits(fraction) =>
-            {
-                (with, without) = (with.or(Some(line)), true);
-            }
-            Some(_) => return Ok(separator),
-        }
-    }
-    let Some(line) = with else {
+    let lines = first_lines(text).map(str::trim);
+    let with_commas = Vec::from_iter(lines.clone().filter(|line| line.contains(',')));
+    let Some(line) = with_commas
+        .first()
+        .filter(|_| with_commas.iter().all(|it| has_decimal_comma(it)))
+    else {
         return Ok(separator);
     };
-    if !without && given.is_none() {
+    // A line without a comma, or a time of the day, shows that there is one column.
+    if given.is_none()
+        && lines
+            .clone()
+            .all(|it| it.contains(',') && !it.contains(':'))
+    {
         let number = line.replace(',', ".");
         return Err(Error::new(format!("`{line}` may be the number {number}, or two columns")).help(
             "add `decimal: comma` for a decimal comma, or `decimal: point` for two columns; or add a header to \
@@ -194,4 +165,15 @@ pub(super) fn separator(text: &str, column: &str, given: Option<Decimal>) -> Res
         ));
     }
     Ok(NO_SEPARATOR)
+}
+
+/// Whether a line is a number or a time of the day, with a fraction after a comma.
+fn has_decimal_comma(line: &str) -> bool {
+    let (whole, fraction) = line.split_once(',').unwrap_or_default();
+    let is_time = whole.contains(':') && whole.ends_with(|it: char| it.is_ascii_digit());
+    are_digits(fraction) && (is_time || are_digits(whole.trim_start_matches('-')))
+}
+
+fn are_digits(text: &str) -> bool {
+    !text.is_empty() && text.bytes().all(|it| it.is_ascii_digit())
 }

@@ -61,9 +61,8 @@ impl<'t> Column<'t> {
     /// Neither the model nor the cells show it.
     pub fn decimal(&self) -> Result<Decimal, Error> {
         let has_comma_locale = matches!(self.separator, ';' | '\t' | NO_SEPARATOR);
-        let cells = self.cells(self.position.index);
         self.given
-            .map_or_else(|| Decimal::of(cells, has_comma_locale), Ok)
+            .map_or_else(|| Decimal::of(self.cells(), has_comma_locale), Ok)
     }
 
     /// The order of day and month in its dates.
@@ -71,7 +70,7 @@ impl<'t> Column<'t> {
     /// # Errors
     /// The cells do not show it.
     pub fn day_order(&self) -> Result<DayOrder, Error> {
-        DayOrder::of(self.cells(self.position.index))
+        DayOrder::of(self.cells())
     }
 
     fn heading(&self) -> &str {
@@ -87,13 +86,12 @@ impl<'t> Column<'t> {
         rows
     }
 
-    /// Those of any column, each with its line. They end before a row that is not CSV, which [`Self::each`] reports.
-    fn cells(&self, index: usize) -> impl Iterator<Item = (u64, String)> {
+    /// Each with its line. They end before a row that is not CSV, which [`Self::each`] reports.
+    fn cells(&self) -> impl Iterator<Item = (u64, String)> {
         let mut rows = self.rows();
         std::iter::from_fn(move || {
-            rows.next()
-                .ok()?
-                .map(|row| (row.line, row.cell(index).to_owned()))
+            let row = rows.next().ok()??;
+            Some((row.line, row.cell(self.position.index).to_owned()))
         })
     }
 

@@ -6,7 +6,7 @@ use super::{Forecast, Wanted, of_grid};
 use crate::error::quoted;
 use crate::words::is_in;
 use crate::{Decimal, Error};
-use calamine::{DataRef, Reader, SheetType, SheetVisible, Xlsx, XlsxError};
+use calamine::{DataRef, Reader, Sheet, SheetType, SheetVisible, Xlsx, XlsxError};
 use itertools::{Itertools, iproduct};
 use std::collections::BTreeMap;
 use std::io::Cursor;
@@ -14,6 +14,8 @@ use std::io::Cursor;
 /// A sheet with such a heading may be a forecast, also if its months cannot be read.
 const OF_MONTHS: &str = "month months date period quarter monat mois mes";
 
+/// Only the library's reader of `.xlsx` tells the formats of numbers and the merged cells. With that of `.ods`, a cell that shows
+/// `600 req/min` would be 600 req/s.
 type Book<'a> = Xlsx<Cursor<&'a [u8]>>;
 
 pub(super) fn read(bytes: &[u8], wanted: Wanted<'_>) -> Result<Forecast, Error> {
@@ -23,66 +25,62 @@ pub(super) fn read(bytes: &[u8], wanted: Wanted<'_>) -> Result<Forecast, Error> 
     })?;
     let mut sheets = book.sheets_metadata().to_vec();
     sheets.retain(|sheet| sheet.typ == SheetType::WorkSheet);
-    let ask = |why: String, among: &[&calamine::Sheet]| {
-        let mut names = among.iter().map(|sheet| match sheet.visible {
-            SheetVisible::Visible => quoted(&sheet.name),
-            _ => format!("{} (hidden)", quoted(&sheet.name)),
-        });
-        Error::new(why).help(format!(
-            "give `--demand-sheet` the name of the forecast: {}",
-            names.join(", ")
-        ))
-    };
-    let is_wanted = |name: &str| {
-        wanted
-            .sheet
-            .is_none_or(|it| it.trim().to_lowercase() == name.trim().to_lowercase())
-    };
-    let all = sheets.iter().filter(|sheet| is_wanted(&sheet.name));
-    let all = Vec::from_iter(all.map(|sheet| (sheet, grid(&mut book, &sheet.name))));
-    // One that cannot be read may be the forecast as well.
-    let (rivals, others): (Vec<_>, Vec<_>) = all.iter().partition(|(_, grid)| {
-        all.len() == 1
-            || grid
-                .as_ref()
-                .map_or(true, |grid| may_be_forecast(grid, wanted))
+    let mut named = Vec::from_iter(&sheets);
+    if let Some(name) = wanted.sheet {
+        named.retain(|it| it.name.trim().to_lowercase() == name.trim().to_lowercase());
+    }
+    let all = Vec::from_iter(named.iter().map(|it| (*it, grid(&mut book, &it.name))));
+    let (rivals, others): (Vec<_>, Vec<_>) = all.iter().partition(|(_, grid)| match grid {
+        Ok(grid) => all.len() == 1 || may_be_forecast(grid, wanted),
+        // One that cannot be read may be the forecast as well.
+        Err(_) => true,
     });
-    let [(sheet, grid)] = rivals[..] else {
-        let (why, among) = match (rivals.len(), wanted.sheet) {
-            (0, Some(name)) => (
-                format!("the workbook has no sheet {}", quoted(name)),
-                Vec::from_iter(&sheets),
-            ),
-            (0, None) => (
-                "no sheet has months with a demand beside them".to_owned(),
-                Vec::from_iter(&sheets),
-            ),
-            (count, _) => (
-                format!("{count} sheets may be the forecast"),
-                rivals.iter().map(|it| it.0).collect(),
-            ),
-        };
-        return Err(ask(why, &among));
+    let (sheet, grid) = match (&rivals[..], wanted.sheet) {
+        ([only], _) => only,
+        ([], None) => {
+            return Err(ask(
+                "no sheet has months with a demand beside them",
+                &sheets,
+            ));
+        }
+        ([], Some(name)) => {
+            let why = format!("the workbook has no sheet {}", quoted(name));
+            return Err(ask(&why, &sheets));
+        }
+        _ => {
+            let why = format!("{} sheets may be the forecast", rivals.len());
+            return Err(ask(&why, rivals.iter().map(|it| it.0)));
+        }
     };
-    let read = grid
-        .as_ref()
-        .map_err(Error::clone)
-        .and_then(|grid| of_grid(grid, wanted));
-    let mut forecast = read.map_err(|error| Error {
-        message: format!("in the sheet {}, {}", quoted(&sheet.name), error.message),
-        ..error
-    })?;
-    let dated = others
-        .iter()
-        .filter(|(_, grid)| grid.as_ref().is_ok_and(|it| Layout::of(it).is_ok()));
-    forecast.warnings.extend(dated.map(|(other, _)| {
-        format!(
-            "the sheet {} is left out, as no heading beside its months names a demand",
-            quoted(&other.name)
-        )
-    }));
+    let read = grid.as_ref().map_err(Error::clone);
+    let mut forecast = read
+        .and_then(|grid| of_grid(grid, wanted))
+        .map_err(|error| Error {
+            message: format!("in the sheet {}, {}", quoted(&sheet.name), error.message),
+            ..error
+        })?;
+    for (other, grid) in others {
+        if grid.as_ref().is_ok_and(|it| Layout::of(it).is_ok()) {
+            let name = quoted(&other.name);
+            forecast.warnings.push(format!(
+                "the sheet {name} is left out, as no heading beside its months names a demand"
+            ));
+        }
+    }
     forecast.sheet = Some(sheet.name.clone());
     Ok(forecast)
+}
+
+/// An error that lets the user choose among some sheets.
+fn ask<'s>(why: &str, among: impl IntoIterator<Item = &'s Sheet>) -> Error {
+    let mut names = among.into_iter().map(|sheet| match sheet.visible {
+        SheetVisible::Visible => quoted(&sheet.name),
+        _ => format!("{} (hidden)", quoted(&sheet.name)),
+    });
+    let names = names.join(", ");
+    Error::new(why).help(format!(
+        "give `--demand-sheet` the name of the forecast: {names}"
+    ))
 }
 
 fn may_be_forecast(grid: &Grid, wanted: Wanted<'_>) -> bool {
