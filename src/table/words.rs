@@ -3,8 +3,8 @@
 use itertools::Itertools;
 
 pub(crate) const TOTALS: &str =
-    "total totals subtotal sum overall gesamt summe somme suma totale totaal 合计 总计 合計";
-const AVERAGES: &str = "average avg mean median mittelwert moyenne media 平均";
+    "total totals sum overall gesamt summe somme suma totale totaal 合计 总计 合計";
+const OTHER_SUMMARIES: &str = "subtotal average avg mean median mittelwert moyenne media 平均";
 /// What people and programs write where they have no number.
 const PLACEHOLDERS: &str = "- -- – ? tbd n/a na nan null none nil";
 
@@ -31,7 +31,7 @@ pub(crate) fn is_in(list: &str, word: &str) -> bool {
 
 /// Whether a word labels the total or the average of other rows.
 pub(crate) fn sums_up(word: &str) -> bool {
-    is_in(TOTALS, word) || is_in(AVERAGES, word)
+    is_in(TOTALS, word) || is_in(OTHER_SUMMARIES, word)
 }
 
 pub(crate) fn is_placeholder(cell: &str) -> bool {

@@ -1,6 +1,6 @@
 //! Recorded numbers of requests as a rate over time. They follow the dates beside them, or else the order of their rows.
 
-use super::dated::HOUR;
+use super::dated::{Dated, HOUR, steps};
 use super::total::names_a_total;
 use super::{Column, UsedColumn};
 use crate::date::{SECOND, clock_changes};
@@ -75,7 +75,7 @@ impl Column<'_> {
         for (time, count) in times.iter().zip(&counts) {
             *by_time.entry(*time).or_default() += count;
         }
-        let interval = interval(by_time.keys()).unwrap_or(period);
+        let interval = interval(&times).unwrap_or(period);
         if by_time.len() < times.len() {
             self.check_repetitions(&rows, &times, interval)?;
         }
@@ -93,13 +93,11 @@ impl Column<'_> {
         let note = format!(
             "the times beside this column have an interval of {seconds} s, and its numbers are read as {unit}"
         );
-        let indices = dated.iter().flat_map(|it| [Some(it.index), it.time_of_day]);
+        let indices = dated.iter().flat_map(Dated::indices);
         let used = self.used();
         Ok(Counts {
             periods,
-            time_columns: Vec::from_iter(
-                indices.flatten().map(|index| UsedColumn { index, ..used }),
-            ),
+            time_columns: Vec::from_iter(indices.map(|index| UsedColumn { index, ..used })),
             note: (interval != period || has_other_unit).then_some(note),
         })
     }
@@ -122,15 +120,13 @@ impl Column<'_> {
 
     fn check_not_cumulative(&self, counts: &[f64]) -> Result<(), Error> {
         let rises = counts.len() > 2 && counts.is_sorted() && !counts.iter().all_equal();
-        if rises
-            && (self.heading().contains("_total")
-                || self.heading().to_lowercase().contains("cumul"))
-        {
-            return Err(Error::new(format!(
+        let heading = self.heading();
+        if rises && (heading.contains("_total") || heading.to_lowercase().contains("cumul")) {
+            let why = format!(
                 "the column {} is a counter that only rises",
-                quoted(self.heading())
-            ))
-            .help("export its increase in each interval"));
+                quoted(heading)
+            );
+            return Err(Error::new(why).help("export its increase in each interval"));
         }
         Ok(())
     }
@@ -155,11 +151,7 @@ impl Column<'_> {
         };
         let mut seen = BTreeSet::new();
         let repeated = Vec::from_iter(rows.iter().filter(|row| !seen.insert(labels(row))));
-        let has_single = times
-            .iter()
-            .sorted()
-            .dedup_with_count()
-            .any(|(count, _)| count == 1);
+        let has_single = times.iter().counts().values().contains(&1);
         let seconds = Vec::from_iter(times.iter().map(|ns| *ns as f64 / 1e9));
         let step = (interval as f64 / 1e9).copysign(seconds[seconds.len() - 1] - seconds[0]);
         let set_back = clock_changes(&seconds, step)
@@ -177,15 +169,12 @@ impl Column<'_> {
 }
 
 /// The shortest step between times if all steps are multiples of it, and else their median; `None` for one time.
-fn interval<'t>(times: impl Iterator<Item = &'t i64>) -> Option<i64> {
-    let steps = Vec::from_iter(times.tuple_windows().map(|(a, b)| b - a).sorted());
+fn interval(times: &[i64]) -> Option<i64> {
+    let steps = Vec::from_iter(steps(times).sorted());
     let shortest = *steps.first()?;
     let is_regular = steps.iter().all(|step| step % shortest == 0);
-    Some(if is_regular {
-        shortest
-    } else {
-        steps[steps.len() / 2]
-    })
+    let median = steps[steps.len() / 2];
+    Some(if is_regular { shortest } else { median })
 }
 
 /// Each value lasts until the next time, unless an interval is missing between them. Values are counts, or rates in a unit of

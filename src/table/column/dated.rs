@@ -17,8 +17,14 @@ const WRITE: &str = "write the times as `2026-03-01T12:00:00Z`";
 /// Where a row has its time: in one column, or as a day in one and a time of that day in another.
 #[derive(Clone, Copy)]
 pub(super) struct Dated {
-    pub(super) index: usize,
-    pub(super) time_of_day: Option<usize>,
+    index: usize,
+    time_of_day: Option<usize>,
+}
+
+impl Dated {
+    pub(super) fn indices(&self) -> impl Iterator<Item = usize> {
+        [self.index].into_iter().chain(self.time_of_day)
+    }
 }
 
 impl Column<'_> {
@@ -62,23 +68,13 @@ impl Column<'_> {
             );
         }
         let times = found.pop().map(|(_, times)| times);
-        let is_read = |at: usize| {
-            dated
-                .iter()
-                .any(|it| it.index == at || it.time_of_day == Some(at))
-        };
-        let mut unread = self
-            .position
-            .header
-            .cells
-            .iter()
-            .enumerate()
-            .filter(|(at, _)| !is_read(*at));
+        let read = Vec::from_iter(dated.iter().flat_map(Dated::indices));
+        let mut headings = self.position.header.cells.iter().enumerate();
+        let unread =
+            headings.find(|(at, it)| !read.contains(at) && is_in(OF_TIMES, &it.to_lowercase()));
         // Rows that only such a column tells apart must not be added up.
-        if let Some((_, name)) = unread.find(|(_, name)| is_in(OF_TIMES, &name.to_lowercase()))
-            && times
-                .as_ref()
-                .is_some_and(|times| times.iter().sorted().dedup().count() < times.len())
+        if let Some((_, name)) = unread
+            && times.as_ref().is_some_and(|it| !it.iter().all_unique())
         {
             let why = format!(
                 "the column {} has a part of the time that cannot be read",
@@ -116,56 +112,44 @@ fn has_time(heading: &str, cell: &str) -> bool {
 
 /// The times in a column, since its earliest.
 fn times_of(column: Dated, rows: &[Row]) -> Result<Vec<i64>, Error> {
-    let read = |order| {
-        let times = rows
-            .iter()
-            .map(|row| time(column, row, order).map_err(|error| error.at(row.line)));
-        let times: Vec<Timestamp> = times.try_collect()?;
-        if let Some(at) = times.iter().position(|it| it.kind != times[0].kind) {
-            let error = Error::new("this time has another format than the first one");
-            return Err(error.at(rows[at].line).help(WRITE));
-        }
-        // Times of the day cannot show that another day has begun.
-        let is_sorted = times.is_sorted_by_key(|it| it.ns) || times.is_sorted_by_key(|it| -it.ns);
-        let lack_days = times[0].kind == TimestampKind::Clock;
-        if lack_days
-            && !is_sorted
-            && times
-                .iter()
-                .tuple_windows()
-                .any(|(a, b)| (a.ns - b.ns).abs() > 12 * HOUR)
-        {
-            return Err(Error::new("the times of the day may go on past midnight").help(WRITE));
-        }
-        let earliest = times.iter().map(|it| it.ns).min().unwrap_or_default();
-        Ok(Vec::from_iter(
-            times.iter().map(|it| it.ns.saturating_sub(earliest)),
-        ))
-    };
     let unclear = match DayOrder::of(rows.iter().map(|row| (row.line, row.cell(column.index)))) {
-        Ok(order) => return read(order),
+        Ok(order) => return times_in_order(column, rows, order),
         Err(error) => error,
     };
     // Within one day the order is of no account. Of a recording without gaps, only the right one has none.
-    let both = [DayOrder::DayFirst, DayOrder::MonthFirst]
-        .map(read)
-        .into_iter()
-        .flatten();
-    let both = Vec::from_iter(both.dedup());
-    let is_steady = |times: &&Vec<i64>| {
-        times
-            .iter()
-            .sorted()
-            .dedup()
-            .tuple_windows()
-            .map(|(a, b)| b - a)
-            .all_equal()
-    };
-    let only = both
+    let orders = [DayOrder::DayFirst, DayOrder::MonthFirst].into_iter();
+    let readings = orders.flat_map(|order| times_in_order(column, rows, order));
+    let mut readings = Vec::from_iter(readings.dedup());
+    if readings.len() > 1 {
+        readings.retain(|times| steps(times).all_equal());
+    }
+    readings.into_iter().exactly_one().map_err(|_| unclear)
+}
+
+fn times_in_order(column: Dated, rows: &[Row], order: DayOrder) -> Result<Vec<i64>, Error> {
+    let each = rows
         .iter()
-        .exactly_one()
-        .or_else(|_| both.iter().filter(is_steady).exactly_one());
-    only.cloned().map_err(|_| unclear)
+        .map(|row| time(column, row, order).map_err(|error| error.at(row.line)));
+    let stamps: Vec<Timestamp> = each.try_collect()?;
+    if let Some(at) = stamps.iter().position(|it| it.kind != stamps[0].kind) {
+        let error = Error::new("this time has another format than the first one");
+        return Err(error.at(rows[at].line).help(WRITE));
+    }
+    let earliest = stamps.iter().map(|it| it.ns).min().unwrap_or_default();
+    let times = Vec::from_iter(stamps.iter().map(|it| it.ns.saturating_sub(earliest)));
+    // Times of the day cannot show that another day has begun.
+    let is_sorted = times.is_sorted() || times.iter().rev().is_sorted();
+    let jumps = times.windows(2).any(|it| (it[0] - it[1]).abs() > 12 * HOUR);
+    if stamps[0].kind == TimestampKind::Clock && !is_sorted && jumps {
+        return Err(Error::new("the times of the day may go on past midnight").help(WRITE));
+    }
+    Ok(times)
+}
+
+/// From each of some times to the next later one.
+pub(super) fn steps(times: &[i64]) -> impl Iterator<Item = i64> {
+    let different = times.iter().sorted().dedup();
+    different.tuple_windows().map(|(a, b)| b - a)
 }
 
 fn as_unix_time(cell: &str) -> Option<f64> {

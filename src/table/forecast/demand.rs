@@ -40,10 +40,8 @@ impl Layout<'_> {
             }
         }
         if unit.is_unclear && (is_complete || unit.period_s.is_none()) {
-            return Err(column
-                .heading
-                .wrong("may be a rate or a number of requests")
-                .help(RENAME));
+            let why = "may be a rate or a number of requests";
+            return Err(column.heading.wrong(why).help(RENAME));
         }
         Ok(unit)
     }
@@ -80,33 +78,18 @@ impl Layout<'_> {
         warnings: &mut Vec<String>,
     ) -> Result<(Vec<Month>, Unit), Error> {
         let (labels, cells) = (&self.all()[self.months], column.cells);
-        let (rows, left_out) = self.rows(cells, counts)?;
-        let dates = Vec::from_iter(
-            rows.iter()
-                .filter_map(|row| Some((&labels[*row], self.dates[*row]?))),
-        );
-        let titles = self
-            .notes()
-            .chain([&column.heading])
-            .flat_map(|it| it.text.split(|sign: char| !sign.is_ascii_digit()));
+        let rows = self.rows_of_months(counts)?;
+        let left_out = self.other_labels(cells, &rows, counts)?;
+        let dates = rows
+            .iter()
+            .filter_map(|row| Some((&labels[*row], self.dates[*row]?)));
+        let dates = Vec::from_iter(dates);
         let hints = YearHints {
             start: wanted.start,
-            in_title: column
-                .year
-                .or(titles.filter_map(calendar::year).all_equal_value().ok()),
+            in_title: column.year.or(self.year_in_titles(column)),
         };
         let firsts = calendar::months(&dates, hints)?;
-        let figures = rows
-            .iter()
-            .map(|row| (cells[*row].line, cells[*row].figure()));
-        let shows_sign = figures
-            .clone()
-            .any(|(_, it)| Decimal::shown_by(split(it).0).is_some());
-        let decimal = if shows_sign {
-            Decimal::of(figures, true)?
-        } else {
-            self.grid.decimal
-        };
+        let decimal = self.decimal(rows.iter().map(|row| &cells[*row]))?;
         let mut unit = self.unit(column, wanted.column.is_some())?;
         let (mut months, mut empty) = (Vec::<Month>::new(), Vec::new());
         let mut lines = BTreeMap::new();
@@ -117,104 +100,106 @@ impl Layout<'_> {
                 continue;
             } else if let Some(line) = lines.insert((first, without_remark), label.line) {
                 let help = "keep one line for each date: the sum of regions or products, or one scenario; lines that name the model's workloads may stay apart";
-                return Err(label
-                    .wrong(&format!("is also the date in line {line}"))
-                    .help(help));
+                let error = label.wrong(&format!("is also the date in line {line}"));
+                return Err(error.help(help));
             }
             let (load, line) = (load(cell, decimal, &mut unit)?, cell.line);
             months.extend((first..first + date.months()).map(|month| Month { line, month, load }));
         }
-        if unit
-            .period_s
-            .is_some_and(|seconds| seconds > Column::LONGEST_PERIOD_S)
-        {
+        let period_s = unit.period_s.unwrap_or(1.0);
+        if period_s > Column::LONGEST_PERIOD_S {
             let help = "give the peak per second, minute or hour; the requests of a day or a month do not show it";
             return Err(column.heading.wrong("has no peak rate").help(help));
         }
-        months
-            .iter_mut()
-            .for_each(|it| it.load /= unit.period_s.unwrap_or(1.0));
-        for (what, labels) in [
-            ("has no demand for", empty),
-            ("was read without what is no month:", left_out),
-        ] {
-            let mut each = labels
-                .iter()
-                .map(|it| format!("{} in line {}", quoted(&it.text), it.line));
-            warnings.extend(
-                (!labels.is_empty()).then(|| format!("the forecast {what} {}", each.join(", "))),
-            );
-        }
+        months.iter_mut().for_each(|it| it.load /= period_s);
+        warnings.extend(warning("has no demand for", &empty));
+        warnings.extend(warning("was read without what is no month:", &left_out));
         Ok((months, unit))
     }
 
-    /// Of the rows that `count`: those with a month, and the labels of others that have a number in these `cells`.
-    fn rows(
+    fn year_in_titles(&self, column: &Column<'_>) -> Option<u32> {
+        let titles = self.notes().chain([&column.heading]);
+        let numbers = titles.flat_map(|it| it.text.split(|sign: char| !sign.is_ascii_digit()));
+        numbers.filter_map(calendar::year).all_equal_value().ok()
+    }
+
+    /// The sign that some cells show, or else that of the file.
+    fn decimal<'c>(&self, cells: impl Iterator<Item = &'c Cell> + Clone) -> Result<Decimal, Error> {
+        let mut numbers = cells.clone().map(|it| split(it.figure()).0);
+        match numbers.find_map(Decimal::shown_by) {
+            Some(_) => Decimal::of(cells.map(|it| (it.line, it.figure())), true),
+            None => Ok(self.grid.decimal),
+        }
+    }
+
+    /// Of the rows that `count`: those with a month, or all if they are quarters.
+    fn rows_of_months(&self, counts: &dyn Fn(usize) -> bool) -> Result<Vec<usize>, Error> {
+        let (quarters, months): (Vec<_>, Vec<_>) = self
+            .dated_rows()
+            .filter(|row| counts(*row))
+            .partition(|row| self.dates[*row].is_some_and(|date| date.months() > 1));
+        // Quarters beside months are their subtotals.
+        if !months.is_empty() {
+            return Ok(months);
+        }
+        let why = "suggests that the quarters are not those of the calendar";
+        match self.notes().find(|it| is_fiscal(&it.text)) {
+            Some(note) => Err(note.wrong(why).help(EXAMPLE)),
+            None => Ok(quarters),
+        }
+    }
+
+    /// The labels of the rows that `count` and are not `read`, but have a number in these `cells`.
+    fn other_labels(
         &self,
         cells: &[Cell],
+        read: &[usize],
         counts: &dyn Fn(usize) -> bool,
-    ) -> Result<(Vec<usize>, Vec<&Cell>), Error> {
-        let labels = &self.all()[self.months];
-        let mut rows = Vec::from_iter(self.dated_rows().filter(|row| counts(*row)));
-        // Quarters beside months are their subtotals.
-        let is_quarter = |row: &usize| self.dates[*row].is_some_and(|date| date.months() > 1);
-        if !rows.iter().all(is_quarter) {
-            rows.retain(|row| !is_quarter(row));
-        } else if let Some(note) = self.notes().find(|it| {
-            words(&it.text)
-                .iter()
-                .any(|word| word == "fiscal" || word.starts_with("fy"))
-        }) {
-            return Err(note
-                .wrong("suggests that the quarters are not those of the calendar")
-                .help(EXAMPLE));
-        }
-        let mut left_out = Vec::new();
-        for row in (0..labels.len()).filter(|row| counts(*row) && rows.binary_search(row).is_err())
-        {
-            let (label, cell) = (&labels[row], &cells[row]);
-            if !cell.is_number()
-                || cell.text.ends_with('%')
-                || row < self.first && calendar::year(&cell.text).is_some()
-            {
+    ) -> Result<Vec<&Cell>, Error> {
+        let mut labels = Vec::new();
+        for (row, (label, cell)) in izip!(&self.all()[self.months], cells).enumerate() {
+            let is_heading = row < self.first && calendar::year(&cell.text).is_some();
+            let has_demand = cell.is_number() && !cell.text.ends_with('%') && !is_heading;
+            if !has_demand || !counts(row) || read.binary_search(&row).is_ok() {
                 continue;
             }
-            let is_between =
-                rows.first().is_some_and(|it| *it < row) && rows.last().is_some_and(|it| *it > row);
-            if self.dates[row].is_none()
-                && !self.is_summary(row)
-                && (is_between || label.text.contains(char::is_numeric))
-            {
-                return Err(label
-                    .wrong(&format!(
-                        "is no month, but has the demand {}",
-                        quoted(&cell.text)
-                    ))
-                    .help(EXAMPLE));
+            let is_between = (1..read.len()).contains(&read.partition_point(|it| *it < row));
+            let may_be_month = is_between || label.text.contains(char::is_numeric);
+            if may_be_month && self.dates[row].is_none() && !self.is_summary(row) {
+                let why = format!("is no month, but has the demand {}", quoted(&cell.text));
+                return Err(label.wrong(&why).help(EXAMPLE));
             }
-            left_out.push(label);
+            labels.push(label);
         }
-        Ok((rows, left_out))
+        Ok(labels)
     }
 
     /// Its label may be in the column of the years. A year alone is its total.
     fn is_summary(&self, row: usize) -> bool {
-        let mut labels = self
-            .years
-            .into_iter()
-            .chain([self.months])
-            .map(|at| &self.all()[at][row].text);
-        let is_listed = |word: &str| sums_up(word) || is_in(NO_MONTHS, word);
-        calendar::year(&self.all()[self.months][row].text).is_some()
-            || labels.any(|label| {
-                let is_month =
-                    Date::of(label.split_whitespace().next().unwrap_or_default()).is_some();
-                !is_month
-                    && words(label)
-                        .iter()
-                        .any(|word| is_listed(word.trim_end_matches(char::is_numeric)))
-            })
+        let label = &self.all()[self.months][row].text;
+        let year = self.years.map_or("", |at| &self.all()[at][row].text);
+        calendar::year(label).is_some() || names_summary(label) || names_summary(year)
     }
+}
+
+fn names_summary(label: &str) -> bool {
+    let is_month = label.split_whitespace().next().and_then(Date::of).is_some();
+    let words = words(label);
+    let mut stems = words.iter().map(|it| it.trim_end_matches(char::is_numeric));
+    !is_month && stems.any(|it| sums_up(it) || is_in(NO_MONTHS, it))
+}
+
+fn is_fiscal(note: &str) -> bool {
+    words(note)
+        .iter()
+        .any(|it| it == "fiscal" || it.starts_with("fy"))
+}
+
+fn warning(what: &str, labels: &[&Cell]) -> Option<String> {
+    let mut each = labels
+        .iter()
+        .map(|it| format!("{} in line {}", quoted(&it.text), it.line));
+    (!labels.is_empty()).then(|| format!("the forecast {what} {}", each.join(", ")))
 }
 
 /// The requests in a cell, per period of the `unit`. A period in the cell becomes that of the unit.
@@ -230,23 +215,19 @@ fn load(cell: &Cell, decimal: Decimal, unit: &mut Unit) -> Result<f64, Error> {
         read.ok_or_else(|| cell.wrong("is no number of requests above 0").help(EXAMPLE))?;
     let own = Unit::of(rest);
     if own.is_unclear || !unit.adopt(own.period_s) || own.factor != 1.0 && unit.factor != 1.0 {
-        return Err(cell
-            .wrong("has another unit than its column")
-            .help("write all its numbers in one unit"));
+        let error = cell.wrong("has another unit than its column");
+        return Err(error.help("write all its numbers in one unit"));
     }
     Ok(number * own.factor * unit.factor)
 }
 
 /// The peak of a month is the highest of its days or weeks.
 fn in_order(mut months: Vec<Month>, column: &Column<'_>) -> Result<Vec<Month>, Error> {
-    let steps = months
-        .iter()
-        .dedup_by(|a, b| a.month == b.month)
-        .tuple_windows();
-    let jump = steps
-        .filter(|(a, b, c)| (a.month < b.month) != (b.month < c.month))
-        .map(|(.., it)| it.line)
-        .next();
+    let different = months.iter().dedup_by(|a, b| a.month == b.month);
+    let jump = different.tuple_windows().find_map(|(a, b, c)| {
+        let turns = (a.month < b.month) != (b.month < c.month);
+        turns.then_some(c.line)
+    });
     months.sort_by(|a, b| a.month.cmp(&b.month).then(b.load.total_cmp(&a.load)));
     months.dedup_by_key(|it| it.month);
     let [first, .., last] = months[..] else {
