@@ -54,20 +54,22 @@ impl Decimal {
     /// `None` if a number has neither sign, or may have one between its thousands.
     pub(crate) fn shown_by(number: &str) -> Option<Self> {
         let number = number.split(['e', 'E']).next()?;
+        let (whole, fraction) = number
+            .trim_start_matches(['+', '-'])
+            .rsplit_once(['.', ','])?;
         let sign = number.chars().rfind(|sign| matches!(sign, '.' | ','))?;
         let (own, other) = match sign {
             '.' => (Self::Point, Self::Comma),
             _ => (Self::Comma, Self::Point),
         };
-        match number.matches(sign).count() {
-            1 if number.matches(['.', ',']).count() == 1
-                && may_separate_thousands(number, sign) =>
-            {
-                None
-            }
-            1 => Some(own),
-            _ => Some(other),
+        // `1,234`, but not `0,234` or `12,5`.
+        let may_be_thousands = (1..=3).contains(&whole.len())
+            && !whole.starts_with('0')
+            && !whole.contains(['.', ',']);
+        if whole.contains(sign) {
+            return Some(other);
         }
+        (!may_be_thousands || fraction.len() != 3).then_some(own)
     }
 
     /// The number with which a cell begins, and what follows it.
@@ -84,10 +86,7 @@ impl Decimal {
             Self::Point => ('.', ','),
             Self::Comma => (',', '.'),
         };
-        let (mantissa, exponent) = match number.find(['e', 'E']) {
-            Some(at) => number.split_at(at),
-            None => (number, ""),
-        };
+        let (mantissa, exponent) = number.split_at(number.find(['e', 'E']).unwrap_or(number.len()));
         let (whole, rest) = mantissa.split_once(fraction).unwrap_or((mantissa, ""));
         let parts = |sign: char| sign == thousands || separates_thousands(sign);
         let digits = whole.trim_start_matches(['+', '-']);
@@ -113,15 +112,6 @@ fn either(number: &str) -> Error {
     let (whole, fraction) = (number.replace(['.', ','], ""), number.replace(',', "."));
     Error::new(format!("{} may be {fraction} or {whole}", quoted(number)))
         .help("add the decimal sign beside `column`: `decimal: point` or `decimal: comma`")
-}
-
-/// Whether a number with one such sign may have it as a thousands separator: `1,234`, not `0,234` or `12,5`.
-fn may_separate_thousands(number: &str, sign: char) -> bool {
-    let digits = number.trim_start_matches(['+', '-']);
-    let Some((whole, rest)) = digits.split_once(sign) else {
-        return false;
-    };
-    (1..=3).contains(&whole.len()) && !whole.starts_with('0') && rest.len() == 3
 }
 
 /// Splits a cell into its number and the rest: `1,5 ms` is `1,5` and `ms`.

@@ -110,14 +110,12 @@ impl Unit {
         }
         let period_s = periods.first().copied();
         let is_unclear = !periods.iter().all_equal() || periods.is_empty() && mentions_a_period;
-        (
-            Self {
-                factor,
-                period_s,
-                is_unclear,
-            },
-            others,
-        )
+        let unit = Self {
+            factor,
+            period_s,
+            is_unclear,
+        };
+        (unit, others)
     }
 
     /// Takes on the period of a cell or a note. False if it has another one already.
@@ -162,20 +160,14 @@ fn value_in(table: &[(f64, &str)], word: &str) -> Option<f64> {
 /// The seconds of `minute`, `5min` or `5 min` at the start of some words, and the number of words that say so.
 fn period(words: &[String]) -> Option<(f64, usize)> {
     let first = words.first()?;
-    let (digits, name) = first.split_at(
-        first
-            .find(|sign: char| !sign.is_ascii_digit())
-            .unwrap_or(first.len()),
-    );
-    let count = if digits.is_empty() {
-        1.0
-    } else {
-        digits.parse().ok().filter(|it| *it > 0.0)?
+    let name = first.trim_start_matches(|sign: char| sign.is_ascii_digit());
+    let count = match first.strip_suffix(name)? {
+        "" => 1.0,
+        digits => digits.parse().ok().filter(|it| *it > 0.0)?,
     };
-    let (name, length) = if name.is_empty() {
-        (&**words.get(1)?, 2)
-    } else {
-        (name, 1)
+    let (name, length) = match name {
+        "" => (&**words.get(1)?, 2),
+        _ => (name, 1),
     };
     Some((count * value_in(&PERIODS, name)?, length))
 }

@@ -54,8 +54,7 @@ pub(super) enum Date {
     },
     /// `3/4/2027`: the day may be either number.
     Numeric {
-        first: u32,
-        second: u32,
+        numbers: [u32; 2],
         year: u32,
     },
     /// `Mar-27` and `1-Nov`: the number is a year or a day.
@@ -111,12 +110,9 @@ impl Date {
             [year, "q" | "quarter", quarter] => (quarter, year),
             _ => return None,
         };
-        let quarter = quarter
-            .parse::<u32>()
-            .ok()
-            .filter(|it| (1..=4).contains(it))?;
-        Some(Self::Quarter {
-            year: in_full(year.parse().ok().filter(|year| *year >= FIRST_SHORT_YEAR)?),
+        let (quarter, year): (u32, u32) = (quarter.parse().ok()?, year.parse().ok()?);
+        ((1..=4).contains(&quarter) && year >= FIRST_SHORT_YEAR).then(|| Self::Quarter {
+            year: in_full(year),
             month: 3 * quarter - 2,
         })
     }
@@ -134,10 +130,9 @@ impl Date {
 
     /// How many months it stands for.
     pub(super) fn months(self) -> u32 {
-        if matches!(self, Self::Quarter { .. }) {
-            3
-        } else {
-            1
+        match self {
+            Self::Quarter { .. } => 3,
+            _ => 1,
         }
     }
 
@@ -165,8 +160,7 @@ impl Date {
                 Self::Short { month, number }
             }
             [first @ ..=31, second @ ..=31, year] => Self::Numeric {
-                first,
-                second,
+                numbers: [first, second],
                 year: in_full(year),
             },
             _ => return None,
@@ -181,11 +175,7 @@ impl Date {
     fn is_possible(self) -> bool {
         let (year, month) = match self {
             Self::Full { year, month } | Self::Quarter { year, month } => (Some(year), month),
-            Self::Numeric {
-                first,
-                second,
-                year,
-            } => (Some(year), first.min(second)),
+            Self::Numeric { numbers, year } => (Some(year), numbers[0].min(numbers[1])),
             Self::Short { month, .. } | Self::WithoutYear { month } => (None, month),
         };
         year.is_none_or(|year| YEARS.contains(&year)) && (1..=12).contains(&month)
@@ -306,25 +296,17 @@ fn has_days(dates: &[(&Cell, Date)]) -> bool {
 
 /// `None` for other dates, and if the month would be beyond 12.
 fn numeric(date: Date, is_day_first: bool) -> Option<u32> {
-    let Date::Numeric {
-        first,
-        second,
-        year,
-    } = date
-    else {
+    let Date::Numeric { numbers, year } = date else {
         return None;
     };
-    let month = if is_day_first { second } else { first };
+    let month = numbers[usize::from(is_day_first)];
     (month <= 12).then(|| count(year, month))
 }
 
 /// Of the two readings of `3/1/2027`, the right one gives each row a month of its own.
 fn is_day_first(dates: &[(&Cell, Date)]) -> Result<bool, Error> {
-    let dates = Vec::from_iter(
-        dates
-            .iter()
-            .filter(|(_, date)| matches!(date, Date::Numeric { .. })),
-    );
+    let mut dates = dates.to_vec();
+    dates.retain(|(_, date)| matches!(date, Date::Numeric { .. }));
     let [day_first, month_first] = [true, false].map(|is_day_first| {
         Option::<Vec<u32>>::from_iter(dates.iter().map(|(_, date)| numeric(*date, is_day_first)))
     });

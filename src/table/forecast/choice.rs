@@ -271,10 +271,7 @@ fn parts<'c, 'w>(
 ) -> Vec<(&'w str, &'c Column<'c>)> {
     let named = columns.iter().filter_map(|it| {
         // Other cells of its heading may name its owner or its unit.
-        let alone = it
-            .labels
-            .iter()
-            .find_map(|label| workload(label, workloads));
+        let alone = it.labels.iter().find_map(|cell| workload(cell, workloads));
         let named = alone.map(|name| (name, Vec::new()));
         Some((named.or(named_in(&it.heading.text, workloads))?, *it))
     });
@@ -296,12 +293,10 @@ fn named_in<'w>(text: &str, workloads: &[&'w str]) -> Option<(&'w str, Vec<Strin
     let each = workloads.iter().filter_map(|name| {
         let own = words(name);
         let at = all.windows(own.len().max(1)).position(|part| part == own)?;
-        let rest =
-            Unit::with_other_words(&[&all[..at], &all[at + own.len()..]].concat().join(" ")).1;
-        Some((
-            *name,
-            Vec::from_iter(rest.into_iter().filter(|word| !is_about_demand(word))),
-        ))
+        let others = [&all[..at], &all[at + own.len()..]].concat().join(" ");
+        let (_, mut rest) = Unit::with_other_words(&others);
+        rest.retain(|word| !is_about_demand(word));
+        Some((*name, rest))
     });
     each.max_by_key(|(name, _)| name.len())
 }
