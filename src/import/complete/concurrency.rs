@@ -14,6 +14,7 @@ const THREADS: u32 = 200;
 const SEE_CORES: &str = "the cores of its machine";
 const SEE_WORKERS: &str = "gunicorn --threads, server.tomcat.threads.max";
 const SEE_WAITING: &str = "the pool or the service that it waits for";
+const SEE_ABANDONED: &str = "whether its handlers pass a context or a cancellation token on";
 pub(crate) const SEE_CPU: &str = "its CPU metrics, which import reads";
 
 /// Sets `cores`, `workers` and `threading` of all services. `workers` is the user's number for those that have none.
@@ -27,6 +28,7 @@ pub(crate) fn add(workers: Option<u32>, system: &mut System) {
         add_cores(service, rate);
         add_workers(service, rate, workers);
         add_threading(service);
+        add_abandoned(service);
         if let Some(Sourced { value, origin }) = service.autoscaler.clone() {
             service.set("autoscale", value.written(), origin);
         }
@@ -282,4 +284,20 @@ fn add_threading(service: &mut Service) {
         ),
     };
     service.set("threading", text, origin);
+}
+
+/// Calm recordings do not show what becomes of a request whose caller has left, but it decides whether retries make a storm.
+fn add_abandoned(service: &mut Service) {
+    let is_application = !service.keeps_data() && !service.is_broker && service.routes.is_empty();
+    if !is_application || service.is_third_party {
+        return;
+    }
+    // Go's `net/http` cancels the context of the request, and hyper drops its future. Other servers let the handler go on.
+    let language = service.runtime.language.as_deref();
+    let (values, why) = match language.filter(|it| matches!(*it, "go" | "rust")) {
+        Some(language) => (["cancel", "serve"], format!("usual with {language}")),
+        None => (["serve", "cancel"], "no file shows it".to_owned()),
+    };
+    let text = guess::one_of(values[0], values[1], SEE_ABANDONED);
+    service.set("abandoned", text, Origin::Assumed(why));
 }

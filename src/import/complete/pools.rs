@@ -9,6 +9,7 @@ use crate::system::{CallLimit, Origin, Pool, Service, Step, System};
 /// The size of a pool that no file states: the default of HikariCP and of node-postgres.
 const SIZE: u32 = 10;
 const SEE: &str = "pool_size + max_overflow, max, maximumPoolSize";
+const SEE_ORDER: &str = "race for database/sql, fifo for pgxpool";
 
 /// Gives each service the pools that its steps hold, or that its files state.
 pub(super) fn add(flow: &Flow, system: &mut System) {
@@ -226,13 +227,18 @@ fn pool(
         format!(", max_wait: {time}")
     });
     let held_per = held_per.map_or(String::new(), |scope| format!(", held_per: {scope}"));
+    // In Go 1.27, `database/sql` draws the waiting request at random. The pool of pgx is fair.
+    let order = match service.runtime.language.as_deref() {
+        Some("go") => format!(", order: {}", guess::one_of("race", "fifo", SEE_ORDER)),
+        _ => String::new(),
+    };
     let to = if is_limited {
         format!(", to: {store}")
     } else {
         String::new()
     };
     (
-        format!("{store}: {{size: {size}{wait}{held_per}{to}}}"),
+        format!("{store}: {{size: {size}{wait}{held_per}{order}{to}}}"),
         origin,
     )
 }

@@ -89,6 +89,14 @@ impl Default for CpuShare {
 }
 
 impl CpuShare {
+    /// The share that the user has given.
+    pub(crate) fn declared(&self) -> Option<f64> {
+        match self {
+            Self::Shared(share) if share.origin.is_declared() => Some(share.value),
+            _ => None,
+        }
+    }
+
     /// The share, or its guess. A handler mostly computes between its calls; a store also waits for disks and locks.
     pub(crate) fn likely(&self, is_store: bool) -> f64 {
         match self {

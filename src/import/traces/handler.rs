@@ -375,6 +375,7 @@ mod tests {
             failed,
             answered: false,
             subject: 0,
+            role: Default::default(),
             transit: None,
             callee: None,
             connect: None,

@@ -34,7 +34,8 @@ impl Irregularities {
             return;
         };
         let message = |kind| matches!(kind, SpanKind::Producer | SpanKind::Consumer);
-        if message(parent.kind) || message(span.kind) {
+        let is_next_statement = parent.store && span.start >= parent.end();
+        if message(parent.kind) || message(span.kind) || is_next_statement {
             return;
         }
         let within = parent.start..=parent.end();

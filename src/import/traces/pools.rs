@@ -64,7 +64,12 @@ impl Traces {
             }
             if stated.is_none() {
                 let count = all.iter().map(|occupancy| occupancy.stays.len()).sum();
-                let size = Some(Sourced::new(seen, Origin::Measured(count)));
+                let origin = if self.requests.doubtful_pools.contains(&(from, to)) {
+                    Origin::assumed("statements wait for each other, here or at the store")
+                } else {
+                    Origin::Measured(count)
+                };
+                let size = Some(Sourced::new(seen, origin));
                 let pool = Pool::new(Some(store.clone()), size);
                 service.runtime.pools.insert(0, pool);
             }

@@ -45,6 +45,8 @@ struct Guest {
     /// The share of its own time that needs a core: at least, and if nothing shows it.
     least: f64,
     usual: f64,
+    /// Whether the user has given the usual share.
+    is_declared: bool,
     /// The nanoseconds of its own time, and their pieces.
     time: f64,
     pieces: usize,
@@ -204,13 +206,15 @@ impl Traces {
             );
             let likely = own.unwrap_or(&CpuShare::default()).likely(service.is_store);
             let usual = (least + (1.0 - least) * likely).max(MIN_SHARE);
+            let declared = service.cpu.declared();
             let mut cores = service.cores.iter();
             let has_few_cores = cores.any(|cores| cores.origin.is_assumed());
             services.push(Guest {
                 has_few_cores,
                 name,
                 least,
-                usual,
+                usual: declared.unwrap_or(usual),
+                is_declared: declared.is_some(),
                 time,
                 pieces: all.len() - first,
             });
@@ -237,6 +241,7 @@ impl Traces {
                 runtime.is_event_loop() && runtime.threads.is_none() && service.cpu_used.is_none();
             service.cpu = match &service.cpu {
                 CpuShare::InTurn(_) | CpuShare::All => continue,
+                _ if guest.is_declared => continue,
                 // Its spans seldom overlap in calm traces, so they cannot show it.
                 CpuShare::Unknown { .. } if *error <= EXACT && *share >= 1.0 && is_loop => {
                     CpuShare::InTurn(Origin::Default(
@@ -375,7 +380,7 @@ impl Guest {
     /// that says nothing against the usual one.
     fn share(&self, tried: f64, raw: &Dependence, left: &Dependence) -> Option<(f64, f64)> {
         let slope = (raw.sum - left.sum) / tried;
-        if slope <= 0.0 || left.error() == 0.0 {
+        if self.is_declared || slope <= 0.0 || left.error() == 0.0 {
             return None;
         }
         let (long, error) = ((raw.sum / slope).clamp(0.0, 1.0), left.error() / slope);

@@ -83,6 +83,13 @@ impl<'a> Tree<'a> {
         &self.children[first..end]
     }
 
+    /// The children of a statement that began after its end. Some drivers make a `COMMIT` the child of its `BEGIN`.
+    pub(crate) fn after_statement(&self, at: u32) -> &[u32] {
+        let (span, children) = (self.span(at), self.children(at));
+        let within = children.partition_point(|it| self.span(*it).start < span.end());
+        if span.store { &children[within..] } else { &[] }
+    }
+
     pub(crate) fn span(&self, at: u32) -> &'a Span {
         &self.spans[at as usize]
     }

@@ -332,8 +332,9 @@ impl Work {
             return;
         };
         let count = instances.iter().map(Vec::len).sum();
+        let declared = service.cpu.declared();
+        let share = declared.map_or(rounded(share), |value| Share { value, ..share });
         if share.is_shown && (limit.is_some() || share.value >= 0.5) {
-            let share = rounded(share);
             for pieces in &instances {
                 self.lost.push(lost(
                     &occupancy(pieces, 0),
@@ -353,8 +354,19 @@ impl Work {
             service
                 .cores
                 .get_or_insert(Sourced::new(f64::from(cores), origin));
-            service.cpu = CpuShare::Shared(Sourced::new(share.value, Origin::Measured(count)));
+            // The spans of its callers cannot tell its cores from other limits on the way.
+            let share = share.value;
+            match declared {
+                Some(_) => {}
+                None if limit.is_none() && processes.is_none() => {
+                    service.cpu = CpuShare::Likely { share, low: 0.0 };
+                }
+                None => {
+                    service.cpu = CpuShare::Shared(Sourced::new(share, Origin::Measured(count)));
+                }
+            }
         } else if limit.is_some()
+            && declared.is_none()
             && share.high < 1.0
             && mean_length(&instances) >= 25e6 * f64::from(cores)
         {
@@ -417,7 +429,12 @@ impl Work {
             high: with_other(usual.high),
             is_shown: usual.is_shown || other.is_shown,
         });
+        let declared = service.cpu.declared();
+        let share = declared.map_or(share, |value| Share { value, ..share });
         if !share.is_shown {
+            if declared.is_some() {
+                return;
+            }
             let likely = (share.high < 1.0).then(|| share.value.min(share.high / 2.0));
             service.cpu = CpuShare::Unknown {
                 likely,
@@ -439,6 +456,9 @@ impl Work {
             }
         }
         self.turn = turn.unwrap_or(0);
+        if declared.is_some() {
+            return;
+        }
         service.cpu =
             if share.value >= 1.0 && excluded.value > 0.5 && !service.runtime.has_threads() {
                 CpuShare::InTurn(origin)

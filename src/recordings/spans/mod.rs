@@ -144,6 +144,8 @@ pub enum Role {
     Probe,
     /// Getting a connection to a store, from a pool if there is one.
     Connect,
+    /// A `BEGIN`.
+    StartOfTransaction,
     /// A `COMMIT` or a `ROLLBACK`.
     EndOfTransaction,
     /// Creating a message, which another span may send.

@@ -141,6 +141,8 @@ pub(super) fn role(name: &str, kind: SpanKind, tags: &Attributes) -> (SpanKind, 
     };
     if connects && !kind.is_incoming() && tags.any(&QUERY).is_none() {
         (kind, Role::Connect)
+    } else if matches!(name, "BEGIN" | "START TRANSACTION") && is_store(name, tags) {
+        (kind, Role::StartOfTransaction)
     } else if matches!(name, "COMMIT" | "ROLLBACK") && is_store(name, tags) {
         (kind, Role::EndOfTransaction)
     } else {

@@ -102,6 +102,9 @@ fn of_assumption((assumption, range): &(&Assumption, [f64; 2])) -> Option<OpenQu
             format!("How much CPU time does {service}.{endpoint} take?")
         }
         ["services", service, "zone"] => format!("On which machine does {service} run?"),
+        ["services", service, "abandoned"] => {
+            format!("Does {service} stop a request whose caller has left?")
+        }
         ["services", service, "threading"] => {
             format!("Does {service} block a thread while it waits?")
         }

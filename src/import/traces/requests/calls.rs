@@ -31,7 +31,10 @@ impl Requests {
                     inside.push(tree.children(child));
                 } else if is_pool_check(tree, child) {
                     continue;
-                } else if !self.find_call(tree, from, child, names, &mut found) {
+                } else if self.find_call(tree, from, child, names, &mut found) {
+                    let is_own = !tree.is_entry(child);
+                    inside.extend(is_own.then(|| tree.after_statement(child)));
+                } else {
                     inside.push(tree.children(child));
                 }
             }
@@ -72,6 +75,7 @@ impl Requests {
                 failed: span.failed || served.is_some_and(|served| served.failed),
                 answered: span.answered,
                 subject: span.subject,
+                role: span.role,
                 // If the answer comes after the caller has continued, nothing is known about the network.
                 transit: served.and_then(|served| span.duration.checked_sub(served.duration)),
                 callee,

@@ -15,7 +15,7 @@ const MIN_LOCKED_NS: f64 = 5e6;
 /// The share of waiting calls that may overtake another one, as few locks are strictly fair.
 const MAX_OVERTAKING: f64 = 0.05;
 /// How far the time with a lock may differ after a wait, as a share of that time and of the wait.
-const LOCK_TOLERANCE: f64 = 0.25;
+pub(super) const LOCK_TOLERANCE: f64 = 0.25;
 
 /// The use of one connection, worker or lock.
 #[derive(Clone, Copy)]

@@ -2,6 +2,7 @@
 
 mod calls;
 mod limits;
+mod statements;
 
 use super::clean::{LeftOut, blame_callers, shorten_names, users_only};
 use super::irregular::{Irregularities, background, only_clients, without_fragments};
@@ -48,6 +49,7 @@ pub(crate) struct Call {
     pub(crate) answered: bool,
     /// See [`Span::subject`].
     pub(crate) subject: u16,
+    pub(crate) role: Role,
     /// How much longer the caller waited than the callee worked, if both were recorded.
     pub(crate) transit: Option<u64>,
     /// The request that it caused, by its position in [`Requests::all`].
@@ -151,6 +153,8 @@ pub(crate) struct Requests {
     pub(crate) joined: BTreeSet<[Name; 2]>,
     /// By caller and callee: what limits the calls of each process.
     pub(crate) limits: BTreeMap<(Name, Name), CallLimit>,
+    /// Callers and stores whose pool may as well be a limit of the store.
+    pub(crate) doubtful_pools: BTreeSet<(Name, Name)>,
     /// Messages that came from outside, by queue.
     pub(crate) delivered: BTreeMap<Name, u64>,
     pub(super) deliveries: Deliveries,
@@ -226,6 +230,7 @@ impl Requests {
         requests.adopt_remote();
         requests.find_unseen_pools();
         requests.find_call_limits();
+        requests.find_pools_within_statements();
         for (queue, messages) in std::mem::take(&mut requests.fetched) {
             if requests
                 .calls
