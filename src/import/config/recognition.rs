@@ -64,6 +64,11 @@ impl Configuration {
         if !templates::is_yaml(name)
             && let Some((document, format)) = formats::of_lines(text).or_else(by_name)
         {
+            // Other formats are programs, whose braces may mean anything.
+            if format.proxy.is_some() {
+                templates::refuse_template(text, &[])?;
+                templates::refuse_actions(text)?;
+            }
             self.add_caller(file, document, format);
             return Ok(format.name);
         }
@@ -71,9 +76,10 @@ impl Configuration {
         templates::refuse_template(text, parsed.as_deref().unwrap_or_default())?;
         let mut documents = match parsed {
             Err(_) if is_settings_file(name) => Vec::new(),
-            parsed => parsed?,
+            parsed => parsed.map_err(|error| templates::explained(text, error))?,
         };
         templates::refuse_values(name, &documents)?;
+        templates::refuse_placeholders(text, &documents)?;
         let (mut first, mut unknown) = (None, Vec::new());
         for document in &mut documents {
             document.set_file(name);

@@ -1,6 +1,6 @@
-//! Files that Helm, Kustomize or Maven must fill in before they apply.
+//! Files that Helm, Kustomize, Maven or a template engine must fill in before they apply.
 
-use super::document::{Node, ParseError};
+use super::document::{Node, ParseError, Value, yaml};
 use super::files::file_name;
 use crate::notation::Words;
 use regex_lite::Regex;
@@ -26,6 +26,88 @@ pub(super) fn refuse_template(text: &str, documents: &[Node]) -> Result<(), Pars
     }
     let message = "this is a Helm template: import the output of `helm template`";
     Err(ParseError::at(lines[0], message))
+}
+
+/// What Jinja, Go's templates and ERB replace: `{{ name }}`, `{% if a %}`, `<%= name %>`.
+static ACTION: LazyLock<Regex> = LazyLock::new(|| {
+    Regex::new(r"\{\{[- ].*?\}\}|\{\{[^{}=]+\}\}|\{%[-+ ].*?%\}|<%.*?%>")
+        .expect("the pattern is valid")
+});
+
+fn template_error(line: usize) -> ParseError {
+    let message = "this is a template (Jinja, Go or ERB): render it, and import the result";
+    ParseError::at(line, message)
+}
+
+/// The numbers of the lines with an action outside of quotes and comments.
+fn lines_with_bare_actions(text: &str) -> Vec<usize> {
+    let has_one = |line: &str| {
+        ACTION.find_iter(line).any(|action| {
+            let before = &line[..action.start()];
+            let is_closed = |quote: char| before.matches(quote).count().is_multiple_of(2);
+            !before.contains('#') && is_closed('"') && is_closed('\'')
+        })
+    };
+    let lines = (1..).zip(text.lines());
+    let lines = lines.filter(|(_, line)| may_have_action(line) && has_one(line));
+    lines.map(|(number, _)| number).collect()
+}
+
+/// Much faster than the pattern, and rules out nearly all texts.
+fn may_have_action(text: &str) -> bool {
+    Words("{{ {% <%").occur_in(text)
+}
+
+/// Refuses the template of a proxy's configuration.
+pub(super) fn refuse_actions(text: &str) -> Result<(), ParseError> {
+    let lines = lines_with_bare_actions(text);
+    lines
+        .first()
+        .map_or(Ok(()), |line| Err(template_error(*line)))
+}
+
+/// Refuses YAML in which an action stands for a whole value. Within texts, actions may be for other programs.
+pub(super) fn refuse_placeholders(text: &str, documents: &[Node]) -> Result<(), ParseError> {
+    fn first(node: &Node, lines: &[usize]) -> Option<usize> {
+        // To YAML, `{{ name }}` is a map with a key and no value.
+        let is_placeholder = match &node.value {
+            Value::Map(entries) => entries.iter().all(|(_, it)| it.value == Value::Null),
+            _ => node.peek().starts_with("<%") && node.peek().ends_with("%>"),
+        };
+        if is_placeholder && lines.binary_search(&node.line).is_ok() {
+            return Some(node.line);
+        }
+        node.children().find_map(|child| first(child, lines))
+    }
+    let lines = lines_with_bare_actions(text);
+    let line = documents.iter().find_map(|it| first(it, &lines));
+    line.map_or(Ok(()), |line| Err(template_error(line)))
+}
+
+/// Why a text is no YAML: it is a template if the error goes away when its actions are filled in.
+pub(super) fn explained(text: &str, error: ParseError) -> ParseError {
+    let Some(first) = text
+        .lines()
+        .position(|line| may_have_action(line) && ACTION.is_match(line))
+    else {
+        return error;
+    };
+    let mut filled = String::new();
+    for line in text.lines() {
+        // Actions on a line of their own are conditions and loops.
+        if !ACTION.replace_all(line, "").trim().is_empty() {
+            filled += &ACTION.replace_all(line, "x");
+        }
+        filled.push('\n');
+    }
+    match yaml::parse(&filled) {
+        Err(other) if other.line == error.line => error,
+        _ => template_error(
+            *lines_with_bare_actions(text)
+                .first()
+                .unwrap_or(&(first + 1)),
+        ),
+    }
 }
 
 /// Whether this line takes a value that Helm puts in.

@@ -88,3 +88,40 @@ fn templates_of_other_programs_in_rendered_manifests_are_no_helm_templates() {
         &["k8s.yaml:6: this is a Helm template"],
     );
 }
+
+#[test]
+fn a_template_of_any_engine_is_named_as_one() {
+    let head = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\nspec:\n";
+    for rest in [
+        "  paused: {{ offices|join(',') }}\n",
+        "  replicas: {{ count }}\n",
+        "  replicas: {{.Count}}\n",
+        "  replicas: <%= @count %>\n",
+        "  paused: \"{{ lookup(\"env\", \"A\") }}\"\n",
+        "{% if large %}\n  replicas: 9\n{% endif %}\n",
+        "  {{- range .Items }}\n  replicas: 9\n  {{- end }}\n",
+        "<% if @large -%>\n  replicas: 9\n<% end -%>\n",
+    ] {
+        let message = refused(&[("k8s.yaml", &format!("{head}{rest}"))]);
+        has(&message, &["k8s.yaml:5: this is a template"]);
+    }
+    let first = format!("{{% if web %}}\n{head}{{% endif %}}\n");
+    has(
+        &refused(&[("k8s.yaml.j2", &first)]),
+        &[":1: this is a template"],
+    );
+    let nginx = "server {\n  location / {\n    proxy_pass http://{{ backend }};\n  }\n}\n";
+    has(
+        &refused(&[("site.conf.j2", nginx)]),
+        &[":3: this is a template"],
+    );
+}
+
+#[test]
+fn actions_for_other_programs_make_no_template() {
+    let data = "data:\n  a: '{{ $labels.pod }}'\n  b: is down\n    {{ $value }}\n  c: |\n    d: {{ e }}\n  f: {} # {{ g }}";
+    let rendered = single("web", 3, "") + &object("ConfigMap", "alerts", data);
+    has(&imported(&[("k8s.yaml", &rendered)]).0, &["instances: 3"]);
+    let broken = rendered + "h: 'open\n";
+    has(&refused(&[("k8s.yaml", &broken)]), &["this is not YAML"]);
+}
