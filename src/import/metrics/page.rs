@@ -178,15 +178,34 @@ impl Page {
             .for_each(|(_, time)| *time = None);
         let mut start = self.clone();
         for (series, values) in &mut start.samples {
-            let is_counter = match self.descriptions.get(name(series)) {
-                Some(own) => own.kind == "counter",
-                None => Words("_total _count _sum _bucket").end(name(series)),
-            };
-            if is_counter {
+            if self.is_counter(series) {
                 values.fill((0.0, None));
             }
         }
         start
+    }
+
+    fn is_counter(&self, series: &str) -> bool {
+        match self.descriptions.get(name(series)) {
+            Some(own) => own.kind == "counter",
+            None => Words("_total _count _sum _bucket").end(name(series)),
+        }
+    }
+
+    /// Adds the counters that only the next page of its process has. Clients write a series with labels only once it
+    /// has counted something, so these were 0.
+    fn add_zeros(&mut self, next: &Self) {
+        // Pages with nothing in common are from different exporters.
+        if !self.samples.keys().any(|it| next.samples.contains_key(it)) {
+            return;
+        }
+        for series in next.samples.keys().filter(|it| next.is_counter(it)) {
+            if !self.samples.contains_key(series) {
+                self.samples.insert(series.clone(), vec![(0.0, None)]);
+            }
+        }
+        // The unit of a histogram may be in its description.
+        self.descriptions.extend(next.descriptions.clone());
     }
 
     /// It grows from one page of a process to the next.
@@ -236,6 +255,10 @@ pub(super) fn add(mut pages: Vec<Page>, one_is_enough: bool, store: &mut Store) 
     let mut is_guessed = is_alone;
     for ((service, instance), mut pages) in processes {
         pages.sort_by(|a, b| a.counted().total_cmp(&b.counted()));
+        for later in (1..pages.len()).rev() {
+            let (before, after) = pages.split_at_mut(later);
+            before[later - 1].add_zeros(&after[0]);
+        }
         // Pages of several services are likely to be taken together.
         let (start, length) = if first < last {
             (first, last - first)

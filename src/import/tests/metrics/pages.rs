@@ -67,6 +67,27 @@ fn two_pages_give_what_happened_between_them() {
     );
 }
 
+/// 600 requests of 40 ms in 60 s.
+#[test]
+fn a_series_that_the_first_page_lacks_was_zero() {
+    let process = |seconds: u32| {
+        format!(
+            "# TYPE process_uptime_seconds gauge\nprocess_start_time_seconds 1.7e9\nprocess_uptime_seconds {seconds}\n"
+        )
+    };
+    let second = process(70) + &page(600.0, "");
+    let (model, notes) = imported(&[("web-1.prom", &process(10)), ("web-2.prom", &second)]);
+    is_near(means(&model, "web").compute_ms, 40.0, &model);
+    has(&model, &["rate: 10/s}}  # measured"]);
+    assert!(!notes.contains("add a later page"), "{notes}");
+    // What another process has counted may have taken any time.
+    let other = process(10).replace("1.7e9", "1.6e9");
+    has(
+        &refused(&[("web-1.prom", &other), ("web-2.prom", &second)]),
+        &["add a later page"],
+    );
+}
+
 #[test]
 fn what_cannot_be_read_says_why() {
     has(
