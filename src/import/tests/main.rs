@@ -1,5 +1,6 @@
 //! The import and the export through their public interface. `cargo test --workspace --test import mesh` runs one module.
 
+mod batches;
 mod changed;
 mod common;
 mod configuration;

@@ -17,7 +17,9 @@ pub(super) struct SpanFields {
     pub(super) trace: Option<Id>,
     pub(super) id: Option<Id>,
     pub(super) parent: Id,
+    /// The last of its links, and their number.
     pub(super) linked: Id,
+    pub(super) links: usize,
     pub(super) operation: Option<String>,
     pub(super) kind: SpanKind,
     pub(super) start: u64,
@@ -49,9 +51,13 @@ impl SpanFields {
     pub(super) fn add_span(&self, trace: Id, id: Id, spans: &mut Spans) -> Result<(), String> {
         let span = self.span(trace, id, spans);
         spans.all.push(span);
-        if spans.all.len() > MAX_SPANS {
+        // Each message that is sent takes the memory of a span.
+        if span.kind == SpanKind::Producer {
+            spans.sent_in_batches += usize::from(span.batch);
+        }
+        if spans.all.len() + spans.sent_in_batches > MAX_SPANS {
             return Err(format!(
-                "there are more than {MAX_SPANS} spans: export a shorter time, or a sample"
+                "there are more than {MAX_SPANS} spans and messages: export a shorter time, or a sample"
             ));
         }
         if spans.names.count() > MAX_NAMES {
@@ -148,6 +154,23 @@ impl SpanFields {
             abandoned: operation::status(tags).is_some_and(status::is_abandoned),
             store: operation::is_store(name, tags),
             effect: operation::effect(name, tags),
+            batch: u16::try_from(self.batch(kind)).unwrap_or(u16::MAX),
+        }
+    }
+
+    /// The messages of a batch. Its span has their number, or a link to each (semantic conventions, "Messaging spans").
+    fn batch(&self, kind: SpanKind) -> usize {
+        let tags = &self.attributes;
+        let count = || tags.any(&["messaging.batch.message_count"])?.parse().ok();
+        match kind {
+            // A single message may have further links, such as to the span that has received it.
+            SpanKind::Consumer if tags.any(&["messaging.message.id"]).is_some() => {
+                count().unwrap_or(0)
+            }
+            SpanKind::Consumer => count().unwrap_or(self.links),
+            // With links, each message has a span for its creation, which counts it.
+            SpanKind::Producer if self.links == 0 => count().unwrap_or(0),
+            _ => 0,
         }
     }
 }

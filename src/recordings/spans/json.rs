@@ -165,7 +165,7 @@ impl<'de> Visitor<'de> for SpanSearch<'_> {
                     for reference in references.into_iter().flatten() {
                         match reference.kind.as_deref() {
                             Some("CHILD_OF") => parts.parent = reference.span,
-                            _ => parts.linked = reference.span,
+                            _ => (parts.linked, parts.links) = (reference.span, parts.links + 1),
                         }
                     }
                 }

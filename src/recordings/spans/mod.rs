@@ -206,9 +206,16 @@ pub struct Span {
     pub store: bool,
     /// What its HTTP method or its statement does to data.
     pub effect: Option<EndpointKind>,
+    /// The messages that it sends or handles, if it says so; otherwise 0.
+    pub batch: u16,
 }
 
 impl Span {
+    /// The messages that it sends or handles, if it does either.
+    pub fn messages(&self) -> u16 {
+        self.batch.max(1)
+    }
+
     pub fn end(&self) -> u64 {
         self.start.saturating_add(self.duration)
     }
@@ -219,6 +226,8 @@ impl Span {
 pub struct Spans {
     pub all: Vec<Span>,
     pub names: Names,
+    /// The messages that were sent in batches.
+    pub sent_in_batches: usize,
     /// How many claim to last more than [`MAX_DAYS`].
     pub too_long: u64,
     /// How many claim to begin after [`MAX_START`].

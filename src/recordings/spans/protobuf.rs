@@ -77,6 +77,7 @@ fn add(batch: ResourceSpans, spans: &mut Spans) -> Result<(), String> {
                     .last()
                     .map(|link| id(&link.span))
                     .unwrap_or_default(),
+                links: span.links.len(),
                 operation: Some(span.name),
                 kind: SpanKind::parse(&span.kind.to_string()),
                 start: span.start,

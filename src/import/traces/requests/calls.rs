@@ -106,7 +106,10 @@ impl Requests {
                 Vec::new()
             },
         ) {
-            (SpanKind::Producer, _) => push(Target::Queue(queue_of(span, names)), None),
+            (SpanKind::Producer, _) => {
+                let queue = Target::Queue(queue_of(span, names));
+                (0..span.messages()).for_each(|_| push(queue, None));
+            }
             (SpanKind::Client, []) if span.open => self.irregular.open += 1,
             (SpanKind::Client, []) => push(self.unrecorded(tree, from, at, names), None),
             // Without a kind, a span around nothing but a request elsewhere is the call.

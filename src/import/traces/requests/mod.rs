@@ -1,5 +1,6 @@
 //! What services did for each request: how long they worked themselves, and which services they called when.
 
+mod batches;
 mod calls;
 mod limits;
 mod statements;
@@ -384,10 +385,11 @@ impl Requests {
                 consumers.push(endpoint);
             }
             self.deliveries.add(queue, endpoint, span, parent);
+            let messages = u64::from(span.messages()) * u64::from(self.weight);
             if parent.is_none() && tree.is_first(at) {
-                *self.delivered.entry(queue).or_default() += u64::from(self.weight);
+                *self.delivered.entry(queue).or_default() += messages;
             } else if parent.is_some_and(|parent| parent.role == Role::Receive) {
-                *self.fetched.entry(queue).or_default() += u64::from(self.weight);
+                *self.fetched.entry(queue).or_default() += messages;
             }
         }
         self.scopes
@@ -395,6 +397,9 @@ impl Requests {
         let root = parent.is_none() && tree.is_first(at) && queue.is_none();
         self.push_request(tree, endpoint, span, tree.children(at), names)
             .root = root;
+        if queue.is_some() && span.messages() > 1 {
+            self.split_batch(span.messages().into());
+        }
     }
 
     /// Adds a handler of which only parts were recorded. The last call before it to an unknown target is
