@@ -4,7 +4,7 @@
 //! utilization law). The values go to their ends together, because few cores are harmless until much of the work needs one.
 
 use super::tried::joined;
-use super::{Assumed, Point};
+use super::{Assumed, Point, is_about_restart};
 use crate::measure::key::Figure;
 use crate::measure::wanted::Wanted;
 use crate::record::bottleneck::Bottleneck;
@@ -198,10 +198,11 @@ struct Runner<'a> {
 }
 
 impl Runner<'_> {
-    /// The assumptions about the system, as opposed to its load.
+    /// The assumptions about the running system, as opposed to its load and its restarts.
     fn varied(&self) -> impl Iterator<Item = (usize, &Assumption)> {
         let all = self.assumed.assumptions.iter().enumerate();
         all.filter(|(_, assumption)| !assumption.first_path().starts_with("workloads."))
+            .filter(|(_, assumption)| !is_about_restart(assumption))
     }
 
     fn run(&self, point: &Point) -> Option<FirstLimit> {

@@ -85,6 +85,15 @@ fn is_same(a: &Assumption, b: &Assumption) -> bool {
     shares_a_path && (&a.assumed, &a.range) == (&b.assumed, &b.range)
 }
 
+/// Whether an assumption is about the time that an instance takes to start or to stop, which most runs never need.
+pub fn is_about_restart(assumption: &Assumption) -> bool {
+    let path = Vec::from_iter(assumption.first_path().split('.'));
+    matches!(
+        *path,
+        ["services", _, "startup"] | ["services", _, "shutdown", "pre_stop"]
+    )
+}
+
 /// What is asked about the assumptions of some models.
 pub(crate) struct Question<'a> {
     pub(crate) assumptions: &'a [Assumption],

@@ -4,6 +4,7 @@
 //! tried in groups, and those that matter are halved. What matters in neither way is tried all together: few workers are
 //! harmless until they block.
 
+use super::is_about_restart;
 use super::tried::{Point, Tried, joined, least};
 use itertools::Itertools;
 use model::{Alternatives, Assumption};
@@ -72,16 +73,22 @@ fn mixed(families: &[Point], assumptions: usize) -> Vec<Point> {
 pub(super) fn screen(tried: &mut Tried<'_>) -> Screened {
     let question = tried.question;
     let families = families(question.assumptions);
-    let ends: usize = families.iter().map(Vec::len).sum();
+    // Every service has a start-up time, and few runs start an instance: one group at each end usually settles them all.
+    let is_restart = |(at, _): &(usize, String)| is_about_restart(&question.assumptions[*at]);
+    let (restarts, others): (Vec<Point>, Vec<Point>) = (families.iter())
+        .map(|family| family.iter().cloned().partition::<Point, _>(is_restart))
+        .unzip();
+    let ends: usize = others.iter().map(Vec::len).sum();
     let room = tried.room() as f64;
     let size = ends.div_ceil(((FIRST * room) as usize).max(1)).max(1);
     // Neighbours belong to one service, and are the likeliest to hide each other: they go to different groups.
-    let groups = families.iter().flat_map(|family| {
+    let groups = others.iter().flat_map(|family| {
         let count = family.len().div_ceil(size);
         (0..count)
             .map(move |first| Point::from_iter(family[first..].iter().step_by(count).cloned()))
     });
     let mut parts: Vec<Point> = groups.collect();
+    parts.extend(restarts.into_iter().filter(|group| !group.is_empty()));
     tried.run(&parts);
     while let Some(at) = next_to_halve(&parts, tried) {
         if tried.room() as f64 <= KEPT * room {
