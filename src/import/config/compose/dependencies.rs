@@ -85,7 +85,7 @@ pub(super) fn note_shared_resources(services: &[Service], system: &mut System) {
     for (volume, users) in volumes {
         if users.len() > 1 {
             let text = format!(
-                "share the volume `{volume}`: calls over a socket in it cannot be detected"
+                "share the volume `{volume}`: calls over a socket in it are detected only if a proxy makes them"
             );
             system.note(users.join(", "), text);
         }

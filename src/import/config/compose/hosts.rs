@@ -48,8 +48,7 @@ pub(super) fn aliases(service: &Service, files: &Files) -> Vec<String> {
     let is_on_machine = is_on_machine(service);
     for (key, value) in settings {
         let (host, end) = value.rsplit_once([':', '/', '=']).unwrap_or(("", &value));
-        let is_socket = end.ends_with(".sock") || end.ends_with(".socket");
-        if is_socket && !key.contains(|c: char| c.is_ascii_digit()) {
+        if is_socket_file(end) && !key.contains(|c: char| c.is_ascii_digit()) {
             others.push(end.to_owned());
         } else if is_on_machine
             && end.parse::<u16>().is_ok()
@@ -62,6 +61,10 @@ pub(super) fn aliases(service: &Service, files: &Files) -> Vec<String> {
         others.push(format!(":{port}"));
     }
     others
+}
+
+pub(super) fn is_socket_file(name: &str) -> bool {
+    Words(".sock .socket").end(name)
 }
 
 pub(super) fn is_on_machine(service: &Service) -> bool {

@@ -1,8 +1,9 @@
 //! Recognises services that are instances of one: people write one for each, as instances of Compose have no addresses
 //! of their own.
 
-use super::{Service, environment, hosts, image};
+use super::{Service, environment, hosts, image, volumes};
 use crate::config::files::addresses::{addresses, is_own_address};
+use crate::config::files::sockets::{Mounts, listeners};
 use crate::config::files::{Files, is_loopback, is_socket, local_port};
 use crate::notation::names;
 use crate::system::System;
@@ -143,6 +144,11 @@ fn balanced(
             groups.join(*labelled.entry(name).or_insert(at), at);
         }
     }
+    let mounts = Vec::from_iter(
+        services
+            .iter()
+            .map(|it| volumes::mounts(it, services, files)),
+    );
     let mut pools = Vec::new();
     for proxy in &files.proxies {
         // In a network of its own, a proxy reaches no published port at `127.0.0.1`.
@@ -152,7 +158,11 @@ fn balanced(
             servers.retain(|server| !is_apart || !is_loopback(server));
             let found = servers.iter().filter_map(|server| {
                 let mut keys = Files::keys_of(server).into_iter();
-                keys.find_map(|key| places.get(&*key)).copied()
+                let named = keys.find_map(|key| places.get(&*key)).copied();
+                match reader(proxy.file) {
+                    Some(proxy) => listener(server, proxy, named, &mounts),
+                    None => named,
+                }
             });
             let mut found: Vec<usize> = found.collect();
             let is_local = |server: &String| local_port(server).is_some() || is_socket(server);
@@ -173,6 +183,20 @@ fn balanced(
         }
     }
     pools
+}
+
+/// The service at an address of a proxy: the one that it has `named`, unless it is a socket in a volume of others.
+fn listener(address: &str, proxy: usize, named: Option<usize>, mounts: &[Mounts]) -> Option<usize> {
+    let Some(source) = mounts[proxy].source_of(address) else {
+        return named;
+    };
+    let others = mounts.iter().enumerate().filter(|(at, _)| *at != proxy);
+    let found = listeners(&source, others);
+    match found.len() {
+        0 => named,
+        1 => found.first().copied(),
+        _ => named.filter(|named| found.contains(named)),
+    }
 }
 
 /// The services of one image for which a proxy waits, or with which it shares a volume.

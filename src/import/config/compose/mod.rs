@@ -10,6 +10,7 @@ mod machines;
 mod paths;
 mod projects;
 mod resources;
+mod volumes;
 
 pub(super) use load::Open;
 
@@ -276,6 +277,7 @@ impl ComposeServices {
                 ports: ports.map(|(_, inside)| inside).collect(),
                 variables: variables.map(|(name, value, _)| (name, value)).collect(),
                 network: hosts::network(service, model_name, files),
+                mounts: volumes::mounts(service, &self.services, files),
             });
         }
         for file in files.settings.clone() {

@@ -1,5 +1,6 @@
 //! What Compose services run with: replicas, CPU, health checks, and how others find them.
 
+use super::volumes::mount;
 use super::{ComposeServices, Service, hosts, machines};
 use crate::config::document::Node;
 use crate::config::document::unread::{add_unread, is_failure_handling};
@@ -283,15 +284,4 @@ impl Service {
             system.note_if_set(check, text);
         }
     }
-}
-
-/// The source and the target of a volume in either syntax, and whether it may be written.
-fn mount(volume: &Node) -> (&str, &str, bool) {
-    let Some(text) = volume.text() else {
-        let [source, target] = ["source", "target"].map(|key| volume.get(key).str());
-        return (source, target, !volume.get("read_only").is_true());
-    };
-    let (source, rest) = text.split_once(':').unwrap_or((text, text));
-    let (target, modes) = rest.split_once(':').unwrap_or((rest, ""));
-    (source, target, !modes.split(',').any(|mode| mode == "ro"))
 }

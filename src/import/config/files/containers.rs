@@ -1,6 +1,7 @@
 //! Finds the container in which a proxy runs whose configuration is here.
 
 use super::Files;
+use super::sockets::Mounts;
 use crate::config::document::variables::Variables;
 use std::collections::BTreeSet;
 
@@ -23,6 +24,7 @@ pub(crate) struct Container {
     pub(crate) ports: Vec<String>,
     pub(crate) variables: Variables,
     pub(crate) network: Network,
+    pub(crate) mounts: Mounts,
 }
 
 /// The network in which a container has its `127.0.0.1`.

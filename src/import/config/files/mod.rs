@@ -6,6 +6,7 @@ mod containers;
 mod format;
 mod hosts;
 mod program;
+pub(super) mod sockets;
 mod variables;
 
 pub(super) use containers::{Container, Network, Proxy};

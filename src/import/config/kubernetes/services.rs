@@ -4,6 +4,7 @@ use super::autoscale::Scaler;
 use super::pods::{self, containers, image, main_container, shutdown, startup};
 use super::{DEFAULTS, Objects, Workload, variables};
 use crate::config::document::Node;
+use crate::config::files::sockets::Mounts;
 use crate::config::files::{Container, Files, Network, Program, Version};
 use crate::notation::Words;
 use crate::system::checks::CheckKind;
@@ -187,6 +188,7 @@ impl Workload<'_> {
                 ports: ports.map(str::to_owned).collect(),
                 variables: variables.map(|(name, value, _)| (name, value)).collect(),
                 network: network.clone(),
+                mounts: Mounts::default(),
             });
         }
     }

@@ -58,7 +58,8 @@ impl<'a> Pass<'a> {
                 let name = &if is_loopback(host) && files.beside(proxy).is_some() {
                     host.to_owned()
                 } else {
-                    service(&address, host, files)
+                    (files.behind_socket(proxy, &address))
+                        .unwrap_or_else(|| service(&address, host, files))
                 };
                 let place = self.directive.node;
                 let backend = Backend {

@@ -28,11 +28,12 @@ impl Backend<'_> {
         if let Some(service) = self.beside_proxy(files, system) {
             return service;
         }
-        let service = files.of_servers(self.addresses, self.name);
-        let known = self
-            .addresses
-            .iter()
-            .filter_map(|address| files.service(address));
+        let behind_socket = |address: &&str| files.behind_socket(self.proxy, address);
+        let service = (self.addresses.iter().find_map(behind_socket))
+            .unwrap_or_else(|| files.of_servers(self.addresses, self.name));
+        let known = self.addresses.iter().filter_map(|address| {
+            behind_socket(address).or_else(|| files.service(address).map(str::to_owned))
+        });
         for other in BTreeSet::from_iter(known.filter(|other| *other != service)) {
             let text = format!(
                 "this group also has servers of {other}: in the model, all its requests go to {service}"

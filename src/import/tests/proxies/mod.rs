@@ -6,6 +6,7 @@ mod haproxy;
 mod loopback;
 mod nginx;
 mod replicas;
+mod sockets;
 mod traced;
 
 fn has(model: &str, lines: &[&str]) {
