@@ -20,6 +20,7 @@ mod pools;
 mod proxied;
 mod rates;
 mod splits;
+mod startup;
 mod tested;
 mod unmatched;
 
@@ -71,6 +72,7 @@ pub(crate) fn complete(rate: Option<f64>, workers: Option<u32>, system: &mut Sys
     }
     backlogs::find_queues(system);
     http_check::find_endpoints(system);
+    startup::add(system);
     entries::ask_about_guesses(system);
     workloads(rate, system);
     splits::apply(system);

@@ -53,7 +53,8 @@ fn manifests_give_instances_cores_and_who_calls_whom() {
     for line in [
         "  web:\n    instances: 3  # declared: k8s.yaml:6",
         "cores: 2  # declared: k8s.yaml:17",
-        "startup: 12s  # declared: k8s.yaml:18",
+        "startup: {assumed: 12s, between: [12s, 125s], ",
+        "(declared: k8s.yaml:18)",
         "shutdown: {pre_stop: 10s, grace: 45s}",
         // 80 % of half a core is a fifth of two cores.
         "autoscale: {min: 3, max: 9, cpu: 0.4}",

@@ -274,6 +274,20 @@ impl Service {
         let span = |key: &str| check.get(key).positive(1e9).unwrap_or_else(|| "30s".into());
         let failures = check.get("retries").integer().unwrap_or(3).max(1);
         let (interval, timeout) = (span("interval"), span("timeout"));
+        if let Some(period) = check
+            .get("start_period")
+            .parsed(seconds)
+            .filter(|it| *it > 0.0)
+        {
+            // Failures count only after that period.
+            let failing = f64::from(failures) * seconds(&interval).unwrap_or_default();
+            let (node, times) = (
+                check.get("start_period"),
+                &mut system.service(model_name).start.times,
+            );
+            times.grace = Some(node.declares(period));
+            times.latest = Some(node.declares(period + failing));
+        }
         if is_swarm {
             let text =
                 format!("{{interval: {interval}, timeout: {timeout}, failures: {failures}}}");
@@ -284,4 +298,8 @@ impl Service {
             system.note_if_set(check, text);
         }
     }
+}
+
+fn seconds(duration: &str) -> Option<f64> {
+    Some(units::nanos(duration, 1e9)? / 1e9)
 }

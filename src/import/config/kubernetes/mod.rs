@@ -11,6 +11,7 @@ mod objects;
 mod pods;
 mod rollout;
 mod services;
+mod shutdown;
 mod sites;
 mod variables;
 mod workload;

@@ -1,4 +1,4 @@
-//! What the template of a pod says: its containers, CPU, probes, start and stop.
+//! What the template of a pod says: its containers, CPU, probes and start.
 
 use super::Workload;
 use super::objects::Objects;
@@ -6,6 +6,7 @@ use crate::config::document::Node;
 use crate::notation::{FlowMap, Words, units};
 use crate::system::checks::GRPC_HEALTH_PATH;
 use crate::system::roles::is_monitoring;
+use crate::system::{Sourced, StartTimes};
 
 /// The template of an object's pods, or the pod that it is itself.
 pub(super) fn pod(object: &Node) -> &Node {
@@ -154,29 +155,65 @@ pub(super) fn requested(
     requests.sum::<Option<f64>>().filter(|sum| *sum > 0.0)
 }
 
-/// The longest delay before a container's first probe: the pod is not ready sooner.
-pub(super) fn startup<'a>(workload: &Workload<'a>) -> Option<(u32, &'a Node)> {
-    let mut longest = None;
-    for container in containers(workload) {
-        for probe in ["startupProbe", "readinessProbe"] {
-            let delay = container.get(probe).get("initialDelaySeconds");
-            let seconds = delay.integer().unwrap_or(0);
-            if seconds > longest.map_or(0, |(longest, _)| longest) {
-                longest = Some((seconds, delay));
-            }
+/// What the probes say about the time that a pod takes to start.
+pub(super) fn start_times(workload: &Workload<'_>) -> StartTimes {
+    // The pod is not ready before the first probe of each container.
+    let probes = containers(workload)
+        .flat_map(|container| ["startupProbe", "readinessProbe"].map(|key| container.get(key)));
+    let earliest = probes.filter_map(initial_delay).reduce(|longest, other| {
+        if other.value > longest.value {
+            other
+        } else {
+            longest
         }
+    });
+    // A liveness probe waits for the startup probe. Without one, only its own delay protects the start.
+    let main = main_container(workload);
+    let (probe, grace) = match main.get("startupProbe") {
+        probe if probe.exists() => (Some(probe), None),
+        _ => {
+            let probe = main.get("livenessProbe");
+            let grace = initial_delay(probe);
+            (grace.is_some().then_some(probe), grace)
+        }
+    };
+    StartTimes {
+        earliest,
+        grace,
+        latest: probe.map(time_until_killed),
     }
-    longest
+}
+
+fn initial_delay(probe: &Node) -> Option<Sourced<f64>> {
+    let delay = probe.get("initialDelaySeconds");
+    positive(delay).map(|seconds| delay.declares(f64::from(seconds)))
+}
+
+/// The seconds after which a container is killed if this probe never succeeds.
+fn time_until_killed(probe: &Node) -> Sourced<f64> {
+    let delay = initial_delay(probe).map_or(0.0, |delay| delay.value);
+    probe.declares(delay + f64::from(failures(probe)) * f64::from(period(probe)))
+}
+
+/// For the API server, 0 is the same as nothing.
+fn positive(number: &Node) -> Option<u32> {
+    number.integer().filter(|it| *it > 0)
+}
+
+fn period(probe: &Node) -> u32 {
+    positive(probe.get("periodSeconds")).unwrap_or(10)
+}
+
+fn failures(probe: &Node) -> u32 {
+    positive(probe.get("failureThreshold")).unwrap_or(3)
 }
 
 /// The keys of a probe, with Kubernetes' defaults.
 pub(super) fn probe_keys(probe: &Node) -> FlowMap {
-    // For the API server, 0 is the same as nothing.
-    let [interval, timeout, failures] = ["periodSeconds", "timeoutSeconds", "failureThreshold"]
-        .map(|key| probe.get(key).integer().filter(|it| *it > 0));
-    FlowMap::new("interval", format!("{}s", interval.unwrap_or(10)))
-        .with("timeout", format!("{}s", timeout.unwrap_or(1)))
-        .with("failures", failures.unwrap_or(3))
+    let timeout = positive(probe.get("timeoutSeconds")).unwrap_or(1);
+    FlowMap::new("interval", format!("{}s", period(probe)))
+        .with("timeout", format!("{timeout}s"))
+        .with("failures", failures(probe))
 }
 
 /// The path that a probe asks for, if it sends a request.
@@ -193,36 +230,4 @@ pub(super) fn probed_path(probe: &Node) -> Option<String> {
             .exists()
             .then(|| GRPC_HEALTH_PATH.to_owned())
     }
-}
-
-/// How long a pod continues to serve after it was asked to stop, and when it is killed.
-pub(super) fn shutdown<'a>(workload: &Workload<'a>) -> Option<(String, &'a Node)> {
-    let grace = spec(workload).get("terminationGracePeriodSeconds");
-    let mut stop = None;
-    for container in containers(workload) {
-        let hook = container.at("lifecycle.preStop");
-        let seconds = hook.at("sleep.seconds").integer();
-        let seconds = seconds.or_else(|| sleep(hook.at("exec.command")));
-        stop = stop.or(seconds.map(|seconds| (seconds, hook)));
-    }
-    let (stop, node) = match stop {
-        None if !grace.exists() => return None,
-        None => (0, grace),
-        Some(stop) => stop,
-    };
-    // If the hook takes longer, it is killed with the pod.
-    let grace = grace.integer().unwrap_or(30).max(1);
-    let stop = stop.min(grace - 1);
-    Some((format!("{{pre_stop: {stop}s, grace: {grace}s}}"), node))
-}
-
-/// The number of seconds in a hook that runs `sleep 10`.
-fn sleep(command: &Node) -> Option<u32> {
-    let mut words = Vec::new();
-    for part in command.items() {
-        words.extend(part.str().split_whitespace());
-    }
-    let is_sleep = |word: &&str| *word == "sleep" || word.ends_with("/sleep");
-    let at = words.iter().position(is_sleep)?;
-    words.get(at + 1)?.trim_end_matches(['s', ';']).parse().ok()
 }

@@ -1,7 +1,7 @@
 //! Makes services of workloads: their instances, their autoscaler, and what their pods are like.
 
 use super::autoscale::Scaler;
-use super::pods::{self, containers, image, main_container, shutdown, startup};
+use super::pods::{self, containers, image, main_container};
 use super::{DEFAULTS, Objects, Workload, variables};
 use crate::config::document::Node;
 use crate::config::files::sockets::Mounts;
@@ -230,16 +230,8 @@ impl Workload<'_> {
             system,
         );
         add_probe(name, CheckKind::Liveness, main.get("livenessProbe"), system);
-        let service = system.service(name);
-        if let Some((text, node)) = shutdown(self) {
-            service.set("shutdown", text, node.origin());
-        }
-        if let Some((seconds, node)) = startup(self) {
-            service.set("startup", format!("{seconds}s"), node.origin());
-            let text =
-                "`initialDelaySeconds` is the minimum time to readiness: a start may take longer";
-            system.note_at(node, text);
-        }
+        super::shutdown::add(self, system);
+        system.service(name).start.times = pods::start_times(self);
         if let Some(image) = image(self) {
             add_role(name, image, &main.get("image").location(), system);
         }

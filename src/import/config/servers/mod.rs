@@ -85,6 +85,7 @@ fn add_program(
         }
         None => add_cores_of_go(&settings, system),
     }
+    system.service(&program.service).start.language = language(&settings);
     pools::add(&settings, system);
     add_backlog_of_tomcat(&settings, system);
     let passes_options = server
@@ -98,6 +99,23 @@ fn add_program(
         .service(&program.service)
         .runtime
         .workers_as_threads();
+}
+
+/// The language that the command, the image or the names of the settings show, of those that use many cores.
+fn language(settings: &Settings) -> Option<&'static str> {
+    const JAVA_IMAGES: Words = Words("openjdk eclipse-temurin amazoncorretto tomcat jetty");
+    let has_any = |names: &'static str| Words(names).iter().any(|name| settings.has_any(name));
+    if settings.runs(Words("java catalina.sh"))
+        || settings.is_image(JAVA_IMAGES)
+        || settings.has_format(texts::SPRING)
+        || has_any("JAVA_OPTS JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS spring")
+    {
+        Some("java")
+    } else if settings.runs(Words("dotnet")) || has_any("ASPNETCORE DOTNET") {
+        Some("dotnet")
+    } else {
+        has_any("GOMAXPROCS GOMEMLIMIT GOGC").then_some("go")
+    }
 }
 
 /// Tomcat 10.1 accepts `max-connections`, and the kernel keeps `accept-count` more. Those without a thread wait.

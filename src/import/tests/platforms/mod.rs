@@ -6,6 +6,8 @@ mod kubernetes;
 mod probes;
 mod rollouts;
 mod secrets;
+mod shutdown;
+mod startup;
 mod unread;
 
 use crate::common::{has, lacks};
