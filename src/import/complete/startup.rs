@@ -3,7 +3,7 @@
 use crate::notation::{Words, duration, guess};
 use crate::system::{Origin, Service, System};
 
-/// The seconds that a start usually takes.
+/// The seconds that a start usually takes. They are estimates, not measurements.
 #[derive(Clone, Copy)]
 struct Usual {
     shortest: f64,
@@ -36,15 +36,18 @@ const LANGUAGES: [(Words, Usual); 3] = [
 const MIN_RANGE_FACTOR: f64 = 2.0;
 /// People allow a start about twice the time that it takes.
 const USED_SHARE_OF_GRACE: f64 = 0.5;
+/// A bare process may start so many times faster than the fastest container.
+const BARE_PROCESS_SPEEDUP: f64 = 10.0;
 
-/// Gives an assumed `startup` to each service whose instances the model may restart or add.
+/// Gives an assumed `startup` to each of the user's own services.
 pub(super) fn add(system: &mut System) {
-    for service in system.services.iter_mut().filter(|it| may_start(it)) {
+    for service in system.services.iter_mut().filter(|it| !it.is_third_party) {
         add_to(service);
     }
 }
 
-fn may_start(service: &Service) -> bool {
+/// Whether a platform creates or probes its instances. Otherwise they serve as soon as their process listens.
+fn is_managed(service: &Service) -> bool {
     service.placement.is_scheduled
         || service.autoscaler.is_some()
         || service.get("liveness").is_some()
@@ -62,7 +65,11 @@ fn add_to(service: &mut Service) {
     // The runtime says more than the probes, whose times are often copied from another service.
     let of_probes = grace.map(|grace| USED_SHARE_OF_GRACE * grace).or(earliest);
     let likely = of_probes.filter(|_| runtime.is_none());
-    let likely = likely.unwrap_or((low * high).sqrt());
+    let (likely, low) = if is_managed(service) {
+        (likely.unwrap_or((low * high).sqrt()), low)
+    } else {
+        (low, low / BARE_PROCESS_SPEEDUP)
+    };
     // An instance that starts sooner still waits for its first probe.
     let earliest = earliest.unwrap_or(0.0);
     let (likely, low) = (likely.max(earliest), low.min(likely).max(earliest));

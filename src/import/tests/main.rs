@@ -19,6 +19,7 @@ mod repositories;
 mod secrets;
 mod settings;
 mod state;
+mod statements;
 mod traces;
 mod values;
 mod waiting;

@@ -4,12 +4,12 @@
 use crate::common::imported;
 use std::io::Write;
 
-const SERVER: u8 = 2;
-const CLIENT: u8 = 3;
-const DB: &str = r#""attributes":{"db.system":"postgresql","server.address":"db"}"#;
+pub(crate) const SERVER: u8 = 2;
+pub(crate) const CLIENT: u8 = 3;
+pub(crate) const DB: &str = r#""attributes":{"db.system":"postgresql","server.address":"db"}"#;
 
 /// A span as one line of OTLP/JSON: trace, id and parent; times in milliseconds; further keys.
-fn span(
+pub(crate) fn span(
     resource: &str,
     [trace, id, parent]: [usize; 3],
     name: &str,
@@ -28,7 +28,7 @@ const WEB: &str = r#""service.name":"web""#;
 
 /// Requests that come at random, `rate` a second, and each need one of so many servers for 20 ms: when each came and
 /// began.
-fn served(rate: f64, servers: usize) -> Vec<(usize, f64, f64)> {
+pub(crate) fn served(rate: f64, servers: usize) -> Vec<(usize, f64, f64)> {
     let mut random = fastrand::Rng::with_seed(3);
     let (mut free, mut now) = (vec![0.0_f64; servers], 0.0_f64);
     let request = |trace| {

@@ -313,7 +313,8 @@ fn search(
             .sources
             .assumptions()
             .iter()
-            .filter(|one| !one.first_path().starts_with("workloads.")),
+            .filter(|one| !one.first_path().starts_with("workloads."))
+            .filter(|one| !study::assumptions::is_about_restart(one)),
     );
     let fitted = || {
         steps

@@ -88,7 +88,8 @@ fn all_spans_of_otelsql_are_about_one_database() {
         &model,
         &[
             "threading: async",
-            "{web-store: {size: 4, to: web-store}}",
+            "{web-store: {size: 4, order: {assumed: race, or: [fifo], ",
+            "to: web-store}}",
             "workers: 100  # default: PostgreSQL",
         ],
     );

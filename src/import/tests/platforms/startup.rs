@@ -81,6 +81,7 @@ fn a_start_period_bounds_the_start_of_a_container() {
         slow.high == 250.0 && (60.0..240.0).contains(&slow.guess),
         "{slow:?}"
     );
-    // Nothing replaces or adds this one.
-    lacks(&imported(&[("compose.yaml", &compose(""))]).0, &["startup"]);
+    // No platform waits for this one.
+    let bare = start(&[("compose.yaml", &compose(""))]);
+    assert!(bare.low < bare.guess && bare.guess < 1.0, "{bare:?}");
 }

@@ -1,7 +1,8 @@
 //! Finds the pools whose waits are within the spans of statements, as with Go's `database/sql`. They look like a slow store.
 //!
 //! The statements are replayed with each size of a pool. With the right one, those that had to wait take their usual time from
-//! the moment at which a connection became free. On shared cores they would have made progress meanwhile.
+//! the moment at which a connection became free. On shared cores they would have made progress meanwhile, and those that
+//! did not wait would be slower in a crowd.
 
 use super::{Requests, Target};
 use recordings::occupancy::{Occupancy, Stay};
@@ -19,6 +20,8 @@ const MIN_WAITS: f64 = 10.0;
 const MAX_IMPOSSIBLE_SHARE: f64 = 0.02;
 /// How far the time after a wait may differ from the usual one, as a share of the wait. It is that of a lock.
 const MAX_UNEXPLAINED_SHARE: f64 = super::limits::LOCK_TOLERANCE;
+/// How much slower the statement with the last free connection may be than those in a half-empty pool. It is chosen, not measured.
+const MAX_SLOWDOWN: f64 = 1.15;
 
 /// The use of a connection: by a transaction, or by a statement outside of one.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -30,6 +33,13 @@ struct Use {
     /// The position and the target of its first call.
     call: usize,
     target: Target,
+}
+
+/// When a use got its connection, and how many others were held then.
+#[derive(Clone, Copy)]
+struct Grant {
+    at: u64,
+    others: usize,
 }
 
 /// The uses of each process, in the order in which they asked.
@@ -54,7 +64,7 @@ impl Requests {
             for uses in places.values() {
                 for (one, got) in uses.iter().zip(replay(uses, size, &usual)) {
                     let call = &mut self.calls[one.call];
-                    call.start = got.unwrap_or(one.asked);
+                    call.start = got.map_or(one.asked, |it| it.at);
                     call.connect = Some([one.asked, call.start]);
                 }
             }
@@ -118,7 +128,7 @@ impl Requests {
 /// When each use got its connection from a pool of this size; `None` if it was answered before one was free.
 ///
 /// Few pools are fair, so a free connection goes to the waiting statement whose end shows that it began first.
-fn replay(uses: &[Use], size: usize, usual: &BTreeMap<Target, u64>) -> Vec<Option<u64>> {
+fn replay(uses: &[Use], size: usize, usual: &BTreeMap<Target, u64>) -> Vec<Option<Grant>> {
     let mut got = vec![None; uses.len()];
     let (mut held, mut waiting) = (BinaryHeap::new(), BinaryHeap::new());
     let mut next = 0;
@@ -144,7 +154,8 @@ fn replay(uses: &[Use], size: usize, usual: &BTreeMap<Target, u64>) -> Vec<Optio
             && let Some(Reverse((_, at))) = waiting.pop()
         {
             if now <= uses[at].answered {
-                got[at] = Some(now);
+                let others = held.len();
+                got[at] = Some(Grant { at: now, others });
                 held.push(Reverse(uses[at].released));
             }
         }
@@ -155,19 +166,14 @@ fn replay(uses: &[Use], size: usize, usual: &BTreeMap<Target, u64>) -> Vec<Optio
 fn best_size(places: &Uses, usual: &BTreeMap<Target, u64>) -> Option<usize> {
     let mut best: Option<(f64, usize)> = None;
     for size in 2..=MAX_POOL_SIZE {
-        // By target: the time and the number of the statements that did not wait.
-        let mut prompt = BTreeMap::<Target, (f64, f64)>::new();
-        let (mut late, mut impossible) = (Vec::new(), 0.0);
+        let (mut prompt, mut late, mut impossible) = (Vec::new(), Vec::new(), 0.0);
         for uses in places.values() {
             let uses = &uses[..uses.len().min(MAX_REPLAYED_USES)];
             for (one, got) in uses.iter().zip(replay(uses, size, usual)) {
                 match got {
                     None => impossible += 1.0,
-                    Some(got) if got > one.asked => late.push((one, got)),
-                    Some(got) => {
-                        let (time, count) = prompt.entry(one.target).or_default();
-                        (*time, *count) = (*time + (one.answered - got) as f64, *count + 1.0);
-                    }
+                    Some(got) if got.at > one.asked => late.push((one, got.at)),
+                    Some(got) => prompt.push((one, got.others)),
                 }
             }
         }
@@ -175,17 +181,37 @@ fn best_size(places: &Uses, usual: &BTreeMap<Target, u64>) -> Option<usize> {
         if waits + impossible < MIN_WAITS {
             break;
         }
-        let (mut excess, mut waited) = (0.0, 0.0);
-        for (one, got) in late {
-            let mean = prompt.get(&one.target).map(|(time, count)| time / count);
-            excess += (one.answered - got) as f64 - mean.unwrap_or(usual[&one.target] as f64);
-            waited += (got - one.asked) as f64;
-        }
-        let unexplained = excess.abs() / waited;
-        let fits = waits >= MIN_WAITS && impossible <= MAX_IMPOSSIBLE_SHARE * waits;
+        // The time of some statements that did not wait, as a multiple of the usual one.
+        let pace = |counts: &dyn Fn(usize) -> bool| {
+            let own = prompt.iter().filter(|(_, others)| counts(*others));
+            let time: u64 = own.clone().map(|(it, _)| it.answered - it.asked).sum();
+            time as f64 / own.map(|(it, _)| usual[&it.target]).sum::<u64>() as f64
+        };
+        let slowdown = pace(&|others| others + 1 == size) / pace(&|others| 2 * others < size);
+        let unexplained = unexplained_share(&prompt, &late);
+        let fits = waits >= MIN_WAITS
+            && impossible <= MAX_IMPOSSIBLE_SHARE * waits
+            && slowdown <= MAX_SLOWDOWN;
         if fits && unexplained < best.map_or(MAX_UNEXPLAINED_SHARE, |(least, _)| least) {
             best = Some((unexplained, size));
         }
     }
     best.map(|(_, size)| size)
+}
+
+/// By how much the `late` statements took longer or shorter after their wait than the `prompt` ones, as a share of that wait.
+fn unexplained_share(prompt: &[(&Use, usize)], late: &[(&Use, u64)]) -> f64 {
+    let mut by_target = BTreeMap::<Target, (f64, f64)>::new();
+    for (one, _) in prompt {
+        let (time, count) = by_target.entry(one.target).or_default();
+        (*time, *count) = (*time + (one.answered - one.asked) as f64, *count + 1.0);
+    }
+    let (mut excess, mut waited) = (0.0, 0.0);
+    for (one, got) in late {
+        if let Some((time, count)) = by_target.get(&one.target) {
+            excess += (one.answered - got) as f64 - time / count;
+            waited += (got - one.asked) as f64;
+        }
+    }
+    excess.abs() / waited
 }

@@ -3,6 +3,7 @@
 mod clients;
 mod prediction;
 mod proxies;
+mod quickpizza;
 mod spring;
 
 use crate::support::{folder, stormglass};
