@@ -9,6 +9,7 @@ mod lessons;
 mod manual;
 mod measured;
 mod one_key;
+mod round_trip;
 #[path = "../cli/support.rs"]
 #[allow(dead_code, reason = "the other tests use the rest")]
 mod support;
