@@ -41,6 +41,11 @@ const RATE: f64 = 10.0;
 
 /// Completes a system so that it can run, and notes what contradicts itself. `rate` and `workers` are the user's.
 pub(crate) fn complete(rate: Option<f64>, workers: Option<u32>, system: &mut System) {
+    for runtime in system.services.iter_mut().map(|it| &mut it.runtime) {
+        if let (None, Some(language)) = (&runtime.language, runtime.configured_language) {
+            runtime.add_language(language, "settings");
+        }
+    }
     entries::remove_unused_third_parties(system);
     hedges::add(system);
     proxied::insert(system);

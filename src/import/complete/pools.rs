@@ -4,10 +4,12 @@ use super::concurrency::UNLIMITED;
 use super::flow::Flow;
 use super::holding::Holder;
 use crate::notation::{duration, guess};
-use crate::system::{CallLimit, Origin, Pool, Service, Step, System};
+use crate::system::{CallLimit, Origin, Pool, Service, Sourced, Step, System};
 
 /// The size of a pool that no file states: the default of HikariCP and of node-postgres.
 const SIZE: u32 = 10;
+/// That of a pool which nothing shows: the largest of the usual defaults, which is ADO.NET's.
+const UNSEEN_SIZE: u32 = 100;
 const SEE: &str = "pool_size + max_overflow, max, maximumPoolSize";
 const SEE_ORDER: &str = "race for database/sql, fifo for pgxpool";
 
@@ -17,6 +19,7 @@ pub(super) fn add(flow: &Flow, system: &mut System) {
     let limited = system.names_of(|service| service.runtime.max_connections.is_some());
     let (mut notes, mut gaps, mut pooled) = (Vec::new(), Vec::new(), Vec::new());
     for service in &mut system.services {
+        assume_unseen(service, &databases);
         let mut guessed = hold_stated(service, &databases, &mut notes);
         let (name, held) = (service.name.clone(), held_stores(service));
         let holder = |store| Holder {
@@ -77,6 +80,20 @@ pub(super) fn add(flow: &Flow, system: &mut System) {
     }
 }
 
+/// Nearly every client of a database has a pool, and calm traces do not show one that is large enough for them.
+fn assume_unseen(service: &mut Service, databases: &[String]) {
+    let is_known = !service.runtime.pools.is_empty() || !held_stores(service).is_empty();
+    let limits = &service.load.call_limits;
+    let database = databases
+        .iter()
+        .find(|it| service.calls().any(|(callee, _)| callee == *it));
+    let is_open = database.is_some_and(|it| !limits.contains_key(&CallLimit::pool_of_calls(it)));
+    if service.load.has_spans && is_open && !is_known {
+        let size = Sourced::assumed(UNSEEN_SIZE, "no file or span shows a pool");
+        service.runtime.pools.push(Pool::new(None, Some(size)));
+    }
+}
+
 /// The model has one limit for all instances of a store.
 fn limit_connections(store: &mut Service) {
     if let Some(each) = store.runtime.max_connections.clone() {
@@ -129,7 +146,17 @@ fn hold_stated(
             continue;
         };
         service.runtime.pools[at].to = Some(store.clone());
-        if guessed.contains(&store) || held.contains(&store) && store != Pool::UNSEEN_STORE {
+        // Traces may have shown the same pool as a limit of the calls.
+        let size = service.runtime.pools[at].size.as_ref();
+        let limit = service
+            .load
+            .call_limits
+            .get(&CallLimit::pool_of_calls(&store));
+        let is_traced = size.is_some_and(|size| limit == Some(&CallLimit::Shared(size.value)));
+        if is_traced
+            || guessed.contains(&store)
+            || held.contains(&store) && store != Pool::UNSEEN_STORE
+        {
             continue;
         }
         for endpoint in &mut service.endpoints {

@@ -51,11 +51,11 @@ fn is_managed(service: &Service) -> bool {
     service.placement.is_scheduled
         || service.autoscaler.is_some()
         || service.get("liveness").is_some()
-        || service.start.times.grace.is_some()
+        || service.start.grace.is_some()
 }
 
 fn add_to(service: &mut Service) {
-    let times = &service.start.times;
+    let times = &service.start;
     let stated = [&times.earliest, &times.grace, &times.latest];
     let [earliest, grace, latest] = stated.map(|time| time.as_ref().map(|time| time.value));
     let runtime = of_runtime(service);
@@ -87,7 +87,7 @@ fn add_to(service: &mut Service) {
 
 fn of_runtime(service: &Service) -> Option<Usual> {
     let runtime = &service.runtime;
-    let language = runtime.language.as_deref().or(service.start.language);
+    let language = runtime.language.as_deref();
     let mut known = LANGUAGES.iter();
     match known.find(|(names, _)| language.is_some_and(|language| names.has(language))) {
         Some((_, usual)) => Some(*usual),

@@ -51,12 +51,15 @@ pub(crate) enum CallLimit {
 impl CallLimit {
     /// The name of the pool that stands for it.
     pub(crate) fn pool(self, callee: &str) -> String {
-        let kind = if self == Self::Shared(1) {
-            "lock"
-        } else {
-            "calls"
-        };
-        format!("{callee}-{kind}")
+        match self {
+            Self::Shared(1) => format!("{callee}-lock"),
+            _ => Self::pool_of_calls(callee),
+        }
+    }
+
+    /// That name for a limit which is no lock.
+    pub(crate) fn pool_of_calls(callee: &str) -> String {
+        format!("{callee}-calls")
     }
 }
 

@@ -41,7 +41,7 @@ pub(crate) use routes::{Paths, Route, Split};
 pub(crate) use runtime::{Holding, Pool, Runtime};
 pub(crate) use settings::{CallSettings, Slot, users_of};
 pub(crate) use sites::{Addition, Site, Sites};
-pub(crate) use start::{Start, StartTimes};
+pub(crate) use start::StartTimes;
 pub(crate) use step::{Endpoint, Need, Step};
 
 use crate::notation::{Distribution, Words};
@@ -148,7 +148,7 @@ pub(crate) struct Service {
     pub(crate) keeps_balancer: bool,
     pub(crate) http_checks: Vec<Sourced<checks::HttpCheck>>,
     pub(crate) runtime: Runtime,
-    pub(crate) start: Start,
+    pub(crate) start: StartTimes,
     pub(crate) client: Client,
     pub(crate) eureka: Option<eureka::Eureka>,
     pub(crate) load: Load,

@@ -22,6 +22,8 @@ const LANGUAGES: [(&str, Option<bool>, bool); 10] = [
 pub(crate) struct Runtime {
     /// As `telemetry.sdk.language` names it.
     pub(crate) language: Option<String>,
+    /// The one that its command, its image or its settings show. Spans and metrics know better.
+    pub(crate) configured_language: Option<&'static str>,
     /// The processes of an instance that serve requests.
     pub(crate) processes: Option<Sourced<u32>>,
     /// The requests that one process serves at a time. An event loop has no such limit, unless one is set.

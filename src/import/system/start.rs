@@ -2,13 +2,6 @@
 
 use super::Sourced;
 
-#[derive(Clone, PartialEq, Debug, Default)]
-pub(crate) struct Start {
-    /// The language that its command, its image or its settings show, as `telemetry.sdk.language` names it.
-    pub(crate) language: Option<&'static str>,
-    pub(crate) times: StartTimes,
-}
-
 /// Seconds since the start of a container.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct StartTimes {

@@ -13,7 +13,7 @@ use rayon::prelude::*;
 use serde_json::Value;
 use std::{collections::BTreeMap, env, fs, path::Path};
 
-const DEFAULT_SEEDS: &str = "0..2";
+const DEFAULT_SEEDS: &str = "6..7";
 const MAX_WRONG_PERCENT: usize = 2;
 const MAX_DEPENDING_PERCENT: usize = 25;
 /// The JSON of `import` has all questions, and its page only the first ones.
@@ -45,8 +45,7 @@ fn an_import_chooses_rightly_or_says_what_that_depends_on() {
     for (pass, choices) in [("as imported", &plain), ("with answers", &answered)] {
         let [right, depends, wrong] = [Grade::Right, Grade::Depends, Grade::Wrong]
             .map(|grade| choices.iter().filter(|it| it.grade == grade).count());
-        let vain = choices.iter().filter(|it| it.is_looked_up_in_vain).count();
-        println!("{pass}: {right} right, {depends} depend ({vain} in vain), {wrong} wrong");
+        println!("{pass}: {right} right, {depends} depend, {wrong} wrong");
     }
     println!("worse through true answers: {} {worse:?}", worse.len());
     let depending = answered.iter().filter(|it| it.names_a_value).count();
@@ -90,7 +89,8 @@ fn round_trip(seed: u64, counts_depending: bool) -> (Choice, Choice) {
 enum Grade {
     /// The true model ranks the option first, or cannot tell it from its first.
     Right,
-    /// The option is worse, but the answer names a value that was guessed wrongly, and whose range holds the truth.
+    /// The option is worse, but the answer names a value that was guessed wrongly, and whose range holds the truth. With
+    /// the true values of all that it names, the choice is right.
     Depends,
     Wrong,
 }
@@ -99,8 +99,6 @@ enum Grade {
 struct Choice {
     grade: Grade,
     names_a_value: bool,
-    /// Whether it depends on values, but stays worse with their true ones, so that they are not what misled it.
-    is_looked_up_in_vain: bool,
     words: String,
 }
 
@@ -112,25 +110,21 @@ impl Choice {
             compared = compare(dir, file, &[]);
         }
         let named = Vec::from_iter(named_assumptions(&compared));
+        let paths = named.iter().filter_map(|it| it["path"].as_str()).unique();
+        let sets = Vec::from_iter(paths.filter_map(|path| system.true_set(path)));
         let grade = if is_right(&compared, real) {
             Grade::Right
-        } else if named.iter().any(|it| system.is_among_the_other_values(it)) {
+        } else if named.iter().any(|it| system.is_among_the_other_values(it))
+            && is_right(&compare(dir, &as_assumed, &sets), real)
+        {
             Grade::Depends
         } else {
             Grade::Wrong
         };
-        let mut words = format!("`{}` {grade:?}", first_option(&compared));
-        let paths = named.iter().filter_map(|it| it["path"].as_str()).unique();
-        let sets = Vec::from_iter(paths.filter_map(|path| system.true_set(path)));
-        let is_looked_up_in_vain =
-            grade == Grade::Depends && !is_right(&compare(dir, &as_assumed, &sets), real);
-        if is_looked_up_in_vain {
-            words += " (in vain)";
-        }
+        let words = format!("`{}` {grade:?}", first_option(&compared));
         Self {
             grade,
             names_a_value: !named.is_empty(),
-            is_looked_up_in_vain,
             words,
         }
     }

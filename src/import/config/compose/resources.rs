@@ -283,7 +283,7 @@ impl Service {
             let failing = f64::from(failures) * seconds(&interval).unwrap_or_default();
             let (node, times) = (
                 check.get("start_period"),
-                &mut system.service(model_name).start.times,
+                &mut system.service(model_name).start,
             );
             times.grace = Some(node.declares(period));
             times.latest = Some(node.declares(period + failing));

@@ -231,7 +231,7 @@ impl Workload<'_> {
         );
         add_probe(name, CheckKind::Liveness, main.get("livenessProbe"), system);
         super::shutdown::add(self, system);
-        system.service(name).start.times = pods::start_times(self);
+        system.service(name).start = pods::start_times(self);
         if let Some(image) = image(self) {
             add_role(name, image, &main.get("image").location(), system);
         }

@@ -85,7 +85,7 @@ fn add_program(
         }
         None => add_cores_of_go(&settings, system),
     }
-    system.service(&program.service).start.language = language(&settings);
+    system.service(&program.service).runtime.configured_language = language(&settings);
     pools::add(&settings, system);
     add_backlog_of_tomcat(&settings, system);
     let passes_options = server

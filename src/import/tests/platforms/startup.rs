@@ -1,6 +1,6 @@
 //! No file states how long an instance takes to start, but some bound it.
 
-use super::{lacks, single, trace};
+use super::{single, trace};
 use crate::common::imported;
 use model::{Alternatives, parse_quantity};
 

@@ -1,10 +1,12 @@
 //! Finds the pools whose waits are within the spans of statements, as with Go's `database/sql`. They look like a slow store.
 //!
 //! The statements are replayed with each size of a pool. With the right one, those that had to wait take their usual time from
-//! the moment at which a connection became free. On shared cores they would have made progress meanwhile, and those that
-//! did not wait would be slower in a crowd.
+//! the moment at which a connection became free. On shared cores they would have made progress meanwhile, so a pool must
+//! also explain the times better than cores do.
 
+use super::limits::LOCK_TOLERANCE;
 use super::{Requests, Target};
+use recordings::contention::{Dependence, Piece, by_slowdown};
 use recordings::occupancy::{Occupancy, Stay};
 use recordings::quantiles::median;
 use recordings::spans::{Name, Place, Role};
@@ -18,10 +20,6 @@ const MAX_REPLAYED_USES: usize = 20_000;
 const MIN_WAITS: f64 = 10.0;
 /// The share of the waiting statements that may have ended before a connection was free, as clocks are not exact.
 const MAX_IMPOSSIBLE_SHARE: f64 = 0.02;
-/// How far the time after a wait may differ from the usual one, as a share of the wait. It is that of a lock.
-const MAX_UNEXPLAINED_SHARE: f64 = super::limits::LOCK_TOLERANCE;
-/// How much slower the statement with the last free connection may be than those in a half-empty pool. It is chosen, not measured.
-const MAX_SLOWDOWN: f64 = 1.15;
 
 /// The use of a connection: by a transaction, or by a statement outside of one.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -35,12 +33,8 @@ struct Use {
     target: Target,
 }
 
-/// When a use got its connection, and how many others were held then.
-#[derive(Clone, Copy)]
-struct Grant {
-    at: u64,
-    others: usize,
-}
+/// A use, and when it got its connection.
+type Grant<'a> = (&'a Use, u64);
 
 /// The uses of each process, in the order in which they asked.
 type Uses = BTreeMap<Place, Vec<Use>>;
@@ -64,7 +58,7 @@ impl Requests {
             for uses in places.values() {
                 for (one, got) in uses.iter().zip(replay(uses, size, &usual)) {
                     let call = &mut self.calls[one.call];
-                    call.start = got.map_or(one.asked, |it| it.at);
+                    call.start = got.unwrap_or(one.asked);
                     call.connect = Some([one.asked, call.start]);
                 }
             }
@@ -128,7 +122,7 @@ impl Requests {
 /// When each use got its connection from a pool of this size; `None` if it was answered before one was free.
 ///
 /// Few pools are fair, so a free connection goes to the waiting statement whose end shows that it began first.
-fn replay(uses: &[Use], size: usize, usual: &BTreeMap<Target, u64>) -> Vec<Option<Grant>> {
+fn replay(uses: &[Use], size: usize, usual: &BTreeMap<Target, u64>) -> Vec<Option<u64>> {
     let mut got = vec![None; uses.len()];
     let (mut held, mut waiting) = (BinaryHeap::new(), BinaryHeap::new());
     let mut next = 0;
@@ -154,8 +148,7 @@ fn replay(uses: &[Use], size: usize, usual: &BTreeMap<Target, u64>) -> Vec<Optio
             && let Some(Reverse((_, at))) = waiting.pop()
         {
             if now <= uses[at].answered {
-                let others = held.len();
-                got[at] = Some(Grant { at: now, others });
+                got[at] = Some(now);
                 held.push(Reverse(uses[at].released));
             }
         }
@@ -164,54 +157,64 @@ fn replay(uses: &[Use], size: usize, usual: &BTreeMap<Target, u64>) -> Vec<Optio
 
 /// The size whose waits explain the times best, if any does. A pool of one is a lock, which has been sought already.
 fn best_size(places: &Uses, usual: &BTreeMap<Target, u64>) -> Option<usize> {
-    let mut best: Option<(f64, usize)> = None;
+    let places = places.values();
+    let places = Vec::from_iter(places.map(|uses| &uses[..uses.len().min(MAX_REPLAYED_USES)]));
+    let mut best: Option<(f64, usize, Vec<Grant<'_>>)> = None;
     for size in 2..=MAX_POOL_SIZE {
-        let (mut prompt, mut late, mut impossible) = (Vec::new(), Vec::new(), 0.0);
-        for uses in places.values() {
-            let uses = &uses[..uses.len().min(MAX_REPLAYED_USES)];
+        let (mut grants, mut impossible) = (Vec::new(), 0.0);
+        for uses in &places {
             for (one, got) in uses.iter().zip(replay(uses, size, usual)) {
-                match got {
-                    None => impossible += 1.0,
-                    Some(got) if got.at > one.asked => late.push((one, got.at)),
-                    Some(got) => prompt.push((one, got.others)),
-                }
+                impossible += f64::from(got.is_none());
+                grants.push((one, got.unwrap_or(one.asked)));
             }
         }
-        let waits = late.len() as f64;
+        let waits = grants.iter().filter(|(one, got)| *got > one.asked).count() as f64;
         if waits + impossible < MIN_WAITS {
             break;
         }
-        // The time of some statements that did not wait, as a multiple of the usual one.
-        let pace = |counts: &dyn Fn(usize) -> bool| {
-            let own = prompt.iter().filter(|(_, others)| counts(*others));
-            let time: u64 = own.clone().map(|(it, _)| it.answered - it.asked).sum();
-            time as f64 / own.map(|(it, _)| usual[&it.target]).sum::<u64>() as f64
-        };
-        let slowdown = pace(&|others| others + 1 == size) / pace(&|others| 2 * others < size);
-        let unexplained = unexplained_share(&prompt, &late);
-        let fits = waits >= MIN_WAITS
-            && impossible <= MAX_IMPOSSIBLE_SHARE * waits
-            && slowdown <= MAX_SLOWDOWN;
-        if fits && unexplained < best.map_or(MAX_UNEXPLAINED_SHARE, |(least, _)| least) {
-            best = Some((unexplained, size));
+        let unexplained = unexplained_share(&grants);
+        let fits = waits >= MIN_WAITS && impossible <= MAX_IMPOSSIBLE_SHARE * waits;
+        if fits && unexplained < best.as_ref().map_or(LOCK_TOLERANCE, |it| it.0) {
+            best = Some((unexplained, size, grants));
         }
     }
-    best.map(|(_, size)| size)
+    let (_, size, grants) = best?;
+    is_no_crowd(&places, &grants, size).then_some(size)
 }
 
-/// By how much the `late` statements took longer or shorter after their wait than the `prompt` ones, as a share of that wait.
-fn unexplained_share(prompt: &[(&Use, usize)], late: &[(&Use, u64)]) -> f64 {
-    let mut by_target = BTreeMap::<Target, (f64, f64)>::new();
-    for (one, _) in prompt {
-        let (time, count) = by_target.entry(one.target).or_default();
+/// By how much statements took longer or shorter after a wait than without one, as a share of their time or of their wait.
+fn unexplained_share(grants: &[Grant<'_>]) -> f64 {
+    let mut prompt = BTreeMap::<Target, (f64, f64)>::new();
+    for (one, _) in grants.iter().filter(|(one, got)| *got == one.asked) {
+        let (time, count) = prompt.entry(one.target).or_default();
         (*time, *count) = (*time + (one.answered - one.asked) as f64, *count + 1.0);
     }
-    let (mut excess, mut waited) = (0.0, 0.0);
-    for (one, got) in late {
-        if let Some((time, count)) = by_target.get(&one.target) {
-            excess += (one.answered - got) as f64 - time / count;
+    let [mut usual, mut served, mut waited] = [0.0; 3];
+    for (one, got) in grants.iter().filter(|(one, got)| *got > one.asked) {
+        if let Some((time, count)) = prompt.get(&one.target) {
+            usual += time / count;
+            served += (one.answered - got) as f64;
             waited += (got - one.asked) as f64;
         }
     }
-    excess.abs() / waited
+    (served - usual).abs() / usual.min(waited)
+}
+
+/// Whether the times vary less without their waits than without what they would have lost on about as many shared cores.
+fn is_no_crowd(places: &[&[Use]], grants: &[Grant<'_>], size: usize) -> bool {
+    let targets = BTreeSet::from_iter(grants.iter().map(|(one, _)| one.target));
+    let step = |one: &Use| targets.range(..one.target).count();
+    let points = grants.iter().map(|(one, got)| {
+        let [work, time] = [*got, one.asked].map(|start| (one.answered - start) as f64);
+        Dependence::point(step(one), 1.0, work, time)
+    });
+    let spread = Dependence::of(points.collect()).spread();
+    let piece = |one: &Use| Piece {
+        stay: Stay::new(one.asked, one.answered, 0),
+        step: Some(step(one)),
+    };
+    let pieces = Vec::from_iter(places.iter().map(|uses| uses.iter().map(piece).collect()));
+    [size - 1, size]
+        .iter()
+        .all(|cores| spread < by_slowdown(&pieces, *cores as u32).1)
 }
