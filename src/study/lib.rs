@@ -126,6 +126,8 @@ pub mod explain {
 pub mod assumptions {
     pub use crate::search::assumptions::*;
     pub use crate::search::compare::assumed::of_comparison;
+    pub use crate::search::compare::context::OtherChoice;
+    pub use crate::search::compare::other_choices::other_choices;
 }
 
 /// An experiment's cells, each of which is the model with other settings; with `files`, also on disk and in shards.

@@ -7,7 +7,7 @@ use crate::project::{Input, ranges};
 use crate::{Answer, Destination, Error, ErrorKind, Job, Progress, Set};
 use itertools::{Itertools, chain};
 use model::Loaded;
-use study::assumptions::{Assumed, of_comparison};
+use study::assumptions::{Assumed, of_comparison, other_choices};
 use study::compare::{ComparePlan, Comparison};
 use study::{DecisionContext, PlannedRow, Ranking, ScenarioTable, command_line};
 
@@ -149,14 +149,16 @@ impl CompareRequest {
         inputs: &[Input],
         progress: &Progress,
     ) -> Result<RankedComparison, Error> {
-        let complete = |row: usize, comparison: &mut Comparison| {
-            let cells = &planned.cells[row];
+        let assumed = Vec::from_iter(planned.cells.iter().map(|cells| {
             let each = cells
                 .iter()
                 .map(|(cell, loaded)| (&inputs[cell.input].template, &cell.sets[..], loaded));
-            let assumed = Assumed::compared(&Vec::from_iter(each));
-            let found = ranges(&assumed, self.as_assumed, progress, || {
-                of_comparison(&assumed, comparison, progress)
+            Assumed::compared(&Vec::from_iter(each))
+        }));
+        let complete = |row: usize, comparison: &mut Comparison| {
+            let cells = &planned.cells[row];
+            let found = ranges(&assumed[row], self.as_assumed, progress, || {
+                of_comparison(&assumed[row], comparison, progress)
             });
             comparison.set_assumptions(found);
             comparison.warnings.splice(
@@ -174,6 +176,15 @@ impl CompareRequest {
         if !planned.decision.has_baseline {
             consequences.forget_baseline();
         }
+        let context = DecisionContext {
+            other_choices: other_choices(
+                &table,
+                (&planned.rows, &assumed),
+                &planned.plan,
+                progress,
+            ),
+            ..planned.context.clone()
+        };
         let comparison = table.scenarios[0].comparison.clone();
         let (ranking, by_scenario) = match &planned.decision.rows[..] {
             [row] => {
@@ -198,7 +209,7 @@ impl CompareRequest {
             ranking,
             by_scenario,
             consequences: Some(consequences),
-            context: Some(planned.context.clone()),
+            context: Some(context),
             decisions: Vec::new(),
             verbose: self.verbose,
         })

@@ -10,6 +10,8 @@ use crate::system::{CallLimit, Origin, Pool, Service, Sourced, Step, System};
 const SIZE: u32 = 10;
 /// That of a pool which nothing shows: the largest of the usual defaults, which is ADO.NET's.
 const UNSEEN_SIZE: u32 = 100;
+/// It has at least so many times the connections that were in use, so that the guess seldom makes a queue.
+const UNSEEN_HEADROOM: u32 = 4;
 const SEE: &str = "pool_size + max_overflow, max, maximumPoolSize";
 const SEE_ORDER: &str = "race for database/sql, fifo for pgxpool";
 
@@ -87,9 +89,19 @@ fn assume_unseen(service: &mut Service, databases: &[String]) {
     let database = databases
         .iter()
         .find(|it| service.calls().any(|(callee, _)| callee == *it));
-    let is_open = database.is_some_and(|it| !limits.contains_key(&CallLimit::pool_of_calls(it)));
-    if service.load.has_spans && is_open && !is_known {
-        let size = Sourced::assumed(UNSEEN_SIZE, "no file or span shows a pool");
+    let is_limited = |store: &&String| {
+        let names = [
+            CallLimit::Shared(1).pool(store),
+            CallLimit::pool_of_calls(store),
+        ];
+        names.iter().any(|name| limits.contains_key(name))
+    };
+    if let Some(store) =
+        database.filter(|it| service.load.has_spans && !is_known && !is_limited(it))
+    {
+        let peak = service.load.connections.get(store).copied().unwrap_or(1);
+        let size = UNSEEN_SIZE.max(peak.saturating_mul(UNSEEN_HEADROOM));
+        let size = Sourced::assumed(size, "no file or span shows a pool");
         service.runtime.pools.push(Pool::new(None, Some(size)));
     }
 }

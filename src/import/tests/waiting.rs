@@ -409,8 +409,8 @@ fn a_pool_without_spans_is_found_and_its_wait_is_no_work() {
         &["pools: {db: {size: 2}}  # measured", "- compute: 5ms"],
     );
     assert!(!model.contains("compute: 0s"), "{model}");
-    // Neither chance nor a limit of workers is a pool.
+    // Neither chance nor a limit of workers shows the size of a pool.
     for model in [with(100, true), with(2, false)] {
-        assert!(!model.contains("pools"), "{model}");
+        has(&model, &["pools: {db: {size: {assumed: 100, "]);
     }
 }

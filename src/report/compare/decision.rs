@@ -101,10 +101,21 @@ impl Answered {
 
     fn write_page(&self, number: usize, verbose: bool, doc: &mut Document) {
         let is_fair = self.table.is_fair;
-        doc.verdict(
-            headline(&self.consequences),
-            &only_if(is_fair, price(&self.consequences)),
-        );
+        let (mut tone, mut verdict) = headline(&self.consequences);
+        let others = self.context.other_choices.iter().map(|other| {
+            let sets = other.sets.iter().map(|set| format!("`{set}`")).join(", ");
+            format!("With {sets}, `{}` ranks first.", other.first)
+        });
+        if others.len() > 0 {
+            verdict = format!("The choice depends on assumed values. As assumed: {verdict}");
+            tone = if tone == Tone::Bad {
+                tone
+            } else {
+                Tone::Warning
+            };
+        }
+        let price = only_if(is_fair, price(&self.consequences));
+        doc.verdict((tone, verdict), &Vec::from_iter(others.chain(price)));
         let id = format!("consequences-{number}");
         let [rows, rest] = self.rows();
         doc.only(if verbose { Media::WIDE } else { Media::ALL }, |doc| {

@@ -151,6 +151,25 @@ fn a_difference_depends_on_what_both_settings_assume() {
     assert_eq!(result["settings"][0]["objectives"]["verdict"], "unclear");
 }
 
+/// The database needs 11 workers. With 8, only a second instance meets the SLO, and with 100 that instance is wasted.
+#[test]
+fn the_choice_depends_on_a_value_only_if_that_puts_another_setting_first() {
+    let model = MODEL.replace(
+        "{assumed: 100, between: [50, 500]}",
+        "{assumed: 8, between: [8, MOST]}",
+    );
+    let others = |most: &str, flags: &str| {
+        let dir = folder(&[("shop.yaml", &model.replace("MOST", most))]);
+        let fixed = "--set services.web.workers=64 --replications 2";
+        let command = format!("compare shop.yaml --with services.db.instances=2 {fixed}{flags}");
+        json(&dir, &command)["context"]["other_choices"].clone()
+    };
+    let expected = json!([{"sets": ["services.db.workers=100"], "first": "shop"}]);
+    assert_eq!(others("100", ""), expected);
+    assert_eq!(others("9", ""), Value::Null);
+    assert_eq!(others("100", " --as-assumed"), Value::Null);
+}
+
 /// Each worker that blocks serves 5 requests a second.
 #[test]
 fn the_capacity_has_a_range() {

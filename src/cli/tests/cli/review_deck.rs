@@ -208,7 +208,7 @@ fn a_changing_mix_has_one_date_too_and_a_line_for_each_workload() {
 fn with_an_autoscaler_the_lines_cross_on_the_date_of_the_bottleneck() {
     let scales = "{min: 2, max: 8, metrics: [{utilization: 90%}]}";
     let found = review_with("", "--growth 10%/month --margin 30%", |model| {
-        let model = model.replace("checkout: {instances: 2", "checkout: {instances: 9");
+        let model = model.replace("compute: 100ms", "compute: 1ms");
         model.replace("catalog: {", &format!("catalog: {{autoscale: {scales}, "))
     });
     let own = &dates(&found, "catalog")["catalog"];

@@ -25,7 +25,6 @@ const TRACED_RUN: &str = "--set run.duration=60s --slowest 1000 --failed 1000";
 /// An import checks itself with runs of several minutes, which take twice the time.
 const IMPORTED_RUN: &str = "--set run.duration=1m";
 const COMPARED_RUN: &str = "--set run.duration=25s --set run.warmup=0s --threads 1";
-const SLO_METRIC: &str = "users.availability";
 
 #[test]
 fn an_import_chooses_rightly_or_says_what_that_depends_on() {
@@ -130,14 +129,14 @@ impl Choice {
     }
 }
 
-/// The assumed values that turn a result about the SLO. Those that only turn another metric say nothing about the choice.
+/// The assumed values on which the choice is said to depend.
 fn named_assumptions(compared: &Value) -> impl Iterator<Item = &Value> {
-    items(&compared["by_scenario"]["scenarios"]).flat_map(|scenario| {
-        let ranges = &scenario["assumptions"];
-        items(&ranges["depends"])
-            .filter(|result| result["metric"] == SLO_METRIC)
-            .flat_map(|result| items(&result["depends_on"]))
-            .filter_map(|on| items(&ranges["values"]).find(|value| value["path"] == on["path"]))
+    let sets = items(&compared["context"]["other_choices"]).flat_map(|it| items(&it["sets"]));
+    sets.filter_map(|set| {
+        let (path, _) = set.as_str()?.split_once('=')?;
+        let scenarios = items(&compared["by_scenario"]["scenarios"]);
+        let mut values = scenarios.flat_map(|it| items(&it["assumptions"]["values"]));
+        values.find(|value| value["path"] == path)
     })
 }
 

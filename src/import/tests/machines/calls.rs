@@ -39,7 +39,8 @@ fn pool_sizes(model: &model::Model) -> Vec<u32> {
 
 #[test]
 fn queries_that_end_one_after_the_other_hold_a_lock() {
-    for (servers, pools) in [(1, vec![1]), (100, vec![])] {
+    // Without a lock, only the pool is left that any client of a database is assumed to have.
+    for (servers, pools) in [(1, vec![1]), (100, vec![100])] {
         let mut free_at = vec![0.0; servers];
         let (text, model) = import(arrivals(5.0, 1).map(|(trace, now)| {
             let [_, end] = serve(&mut free_at, now, 90.0 + (trace % 21) as f64);

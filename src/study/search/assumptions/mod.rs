@@ -77,6 +77,19 @@ impl<'a> Assumed<'a> {
         }
         self.template.assuming(&sets)
     }
+
+    /// The model with other values for the assumptions at these paths, as far as it has them.
+    pub(crate) fn with(&self, values: &[Set]) -> Option<Model> {
+        let position = |set: &Set| {
+            self.assumptions
+                .iter()
+                .position(|it| it.paths.contains(&set.path))
+        };
+        let point = values
+            .iter()
+            .filter_map(|set| Some((position(set)?, set.value.clone())));
+        self.at(&self.assumptions, &point.collect())
+    }
 }
 
 /// Whether two models assume the same thing.

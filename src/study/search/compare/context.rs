@@ -28,8 +28,20 @@ pub struct DecisionContext {
     pub scenarios: Vec<Described>,
     /// Sentences on the settings and scenarios that were added without being named.
     pub added: Vec<String>,
+    /// Other values than the assumed ones, with which another setting is clearly first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub other_choices: Vec<OtherChoice>,
     /// The command that repeats the comparison; null if no command can.
     pub command: Option<String>,
+}
+
+/// The setting that ranks first with other values than the assumed ones.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+pub struct OtherChoice {
+    /// These values, as PATH=VALUE.
+    pub sets: Vec<String>,
+    /// The name of the setting.
+    pub first: String,
 }
 
 /// A setting or a scenario.

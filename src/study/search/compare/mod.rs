@@ -7,6 +7,7 @@
 pub(crate) mod assumed;
 pub(crate) mod context;
 mod judge;
+pub(crate) mod other_choices;
 mod pairing;
 mod precision;
 pub(crate) mod ranking;
