@@ -24,7 +24,7 @@ pub fn other_choices(
 ) -> Vec<OtherChoice> {
     let alone = Vec::from_iter(influential(table).take(MAX_VALUES));
     let together = alone.iter().flatten().unique_by(|set| &set.path).cloned();
-    let together = Some(Vec::from_iter(together)).filter(|_| alone.len() > 1);
+    let together = (alone.len() > 1).then(|| Vec::from_iter(together));
     let choice = |values: &Vec<Set>| {
         let mut rows = rows.to_vec();
         let settings = rows.iter_mut().flat_map(|row| &mut row.settings);
