@@ -38,7 +38,9 @@ INSTANCES = [name for name in SERVICES if name != "radar"] + RADARS
 SETTINGS = ["default", "retry", "breaker", "bulkhead"]
 RATE, USER_TIMEOUT_S = 10, 2
 RECORDING_S, RUN_S, WARMUP_S = 60, 30, 2
-REPEATS, COPIES, FIRST_PORT = 3, 8, 28600
+REPEATS, FIRST_PORT = 3, 28600
+COPIES = 4
+"""Eight surges at once overloaded a busy machine with two cores."""
 
 
 @dataclass(frozen=True)
