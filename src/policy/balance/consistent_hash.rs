@@ -32,7 +32,7 @@ impl ConsistentHash {
 
     #[inline(never)]
     pub(super) fn pick(&self, usable: Usable<'_>, key: u64, repick: u32) -> Option<u32> {
-        if matches!(usable, Usable::Some([])) {
+        if usable.len((self.ring.len() as u64 / PLACES) as u32) == 0 {
             return None;
         }
         // Mixed twice: otherwise a small key would have the hash of the instance with that number.

@@ -10,10 +10,42 @@ pub struct LeastRequests {
     outstanding: Vec<u32>,
     choices: Option<u32>,
     with_replacement: bool,
-    /// Some order of all positions; each draw without replacement shuffles its beginning.
-    order: Vec<u32>,
+    order: Order,
     /// Picks while the weights of the usable instances differ.
     schedule: Option<Box<Schedule>>,
+}
+
+/// Some order of the first `len` positions; each draw without replacement shuffles its beginning.
+#[derive(Clone, Debug, Default)]
+struct Order {
+    len: u32,
+    positions: Vec<u32>,
+    /// The places that were swapped since the positions were ascending; complete while it is shorter than they are.
+    swapped: Vec<u32>,
+}
+
+impl Order {
+    /// With another length, the positions are ascending again. That takes no longer than the swaps since then took.
+    fn resize(&mut self, len: u32) {
+        if std::mem::replace(&mut self.len, len) == len {
+            return;
+        }
+        if self.swapped.len() >= self.positions.len() {
+            self.swapped.clear();
+            self.positions.clear();
+        }
+        for place in self.swapped.drain(..) {
+            self.positions[place as usize] = place;
+        }
+        self.positions.extend(self.positions.len() as u32..len);
+    }
+
+    fn swap(&mut self, one: u32, other: u32) {
+        self.positions.swap(one as usize, other as usize);
+        if self.swapped.len() < self.positions.len() {
+            self.swapped.extend([one, other]);
+        }
+    }
 }
 
 impl LeastRequests {
@@ -22,7 +54,7 @@ impl LeastRequests {
             outstanding: vec![0; instances as usize],
             choices: choices.map(|n| n.max(1)),
             with_replacement,
-            order: Vec::new(),
+            order: Order::default(),
             schedule: None,
         }
     }
@@ -78,17 +110,13 @@ impl LeastRequests {
         choices: u32,
         random: &mut impl FnMut() -> u64,
     ) -> Option<u32> {
-        if self.order.len() != n as usize {
-            self.order.clear();
-            self.order.extend(0..n);
-        }
+        self.order.resize(n);
         // The beginning of a Fisher-Yates shuffle is uniform whatever the order was before.
         for i in 0..choices {
-            let j = i + below(n - i, random);
-            self.order.swap(i as usize, j as usize);
+            self.order.swap(i, i + below(n - i, random));
         }
         self.least(
-            self.order[..choices as usize]
+            self.order.positions[..choices as usize]
                 .iter()
                 .map(|&position| usable.at(position)),
         )

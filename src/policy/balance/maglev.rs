@@ -35,27 +35,26 @@ impl Maglev {
 
     #[inline(never)]
     pub(super) fn pick(&mut self, usable: Usable<'_>, key: u64, repick: u32) -> Option<u32> {
-        let current = match (usable, &self.usable) {
-            (Usable::All, None) => true,
-            (Usable::Some(list), Some(known)) => list == known,
-            _ => false,
-        };
-        let made = !self.table.is_empty() || matches!(usable, Usable::Some([]));
-        if !(current && made) {
-            self.populate(usable);
+        if usable.len(self.instances) == 0 {
+            return None;
+        }
+        let (listed, left_out) = usable.split();
+        if self.table.is_empty() || listed != self.usable.as_deref() {
+            self.populate(listed);
         }
         let hash = mix(mix(!(key % self.keys)) ^ u64::from(repick));
         // Lemire's multiplication instead of the paper's remainder; it is equally uniform.
         let entry = ((u128::from(hash) * self.table.len() as u128) >> 64) as usize;
-        self.table.get(entry).copied()
+        // A hedge that avoids an instance does not change the table for all other requests.
+        let (before, after) = self.table.split_at(entry);
+        let mut entries = after.iter().chain(before).copied();
+        entries.find(|instance| !left_out.contains(instance))
     }
 
     #[cold]
-    fn populate(&mut self, usable: Usable<'_>) {
-        self.usable = match usable {
-            Usable::All => None,
-            Usable::Some(list) => Some(list.to_vec()),
-        };
+    fn populate(&mut self, listed: Option<&[u32]>) {
+        self.usable = listed.map(<[u32]>::to_vec);
+        let usable = Usable::from(listed);
         let count = usable.len(self.instances);
         let walks = (0..count).map(|p| Walk::new(usable.at(p), self.size));
         self.table = fill(walks.collect(), self.size);

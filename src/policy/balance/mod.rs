@@ -12,6 +12,7 @@ mod peak_ewma;
 mod priority;
 mod random;
 mod round_robin;
+mod usable;
 mod weighted;
 mod zone_aware;
 
@@ -25,17 +26,9 @@ pub use maglev::Maglev;
 pub use peak_ewma::PeakEwma;
 pub use random::Random;
 pub use round_robin::RoundRobin;
+pub use usable::Usable;
 pub use weighted::Weighted;
 pub use zone_aware::ZoneAware;
-
-/// The instances that can be picked.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Usable<'a> {
-    /// Every instance there is.
-    All,
-    /// These, by index, ascending.
-    Some(&'a [u32]),
-}
 
 /// One caller's choice among the instances of a service.
 #[derive(Clone, Debug)]
@@ -255,34 +248,6 @@ impl Balancer {
             Self::LeastRequests(b) => b.ended(instance),
             Self::PeakEwma(b) => b.ended(now, instance, latency),
             _ => {}
-        }
-    }
-}
-
-impl Usable<'_> {
-    /// How many there are, out of `instances`.
-    #[inline]
-    fn len(self, instances: u32) -> u32 {
-        match self {
-            Self::All => instances,
-            Self::Some(list) => list.len() as u32,
-        }
-    }
-
-    /// The instance at a position below `len`.
-    #[inline]
-    fn at(self, position: u32) -> u32 {
-        match self {
-            Self::All => position,
-            Self::Some(list) => list[position as usize],
-        }
-    }
-
-    #[inline]
-    fn contains(self, instance: u32) -> bool {
-        match self {
-            Self::All => true,
-            Self::Some(list) => list.binary_search(&instance).is_ok(),
         }
     }
 }

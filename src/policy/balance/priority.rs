@@ -7,12 +7,10 @@
 
 use crate::config::PriorityLevels;
 
-/// The settings and members by which one caller rates its levels.
+/// The settings by which one caller rates its levels.
 #[derive(Clone, Debug)]
 pub(super) struct Levels {
     pub(super) config: PriorityLevels,
-    /// The current instances of the service, ascending; `None`: all possible ones.
-    pub(super) members: Option<Vec<u32>>,
     /// See [`Balancer::spread_in_total_panic`](super::Balancer::spread_in_total_panic).
     pub(super) spreads_in_total_panic: bool,
 }

@@ -20,10 +20,7 @@ impl RoundRobin {
         let picked = match usable {
             Usable::All if self.instances == 0 => return None,
             Usable::All => self.next,
-            Usable::Some(list) => {
-                let position = list.partition_point(|&instance| instance < self.next);
-                *list.get(position).or(list.first())?
-            }
+            _ => self.next_among(usable)?,
         };
         self.next = if picked + 1 >= self.instances {
             0
@@ -31,6 +28,11 @@ impl RoundRobin {
             picked + 1
         };
         Some(picked)
+    }
+
+    fn next_among(&self, usable: Usable<'_>) -> Option<u32> {
+        let (Ok(position) | Err(position)) = usable.search(self.next);
+        Some(usable.at(position.checked_rem(usable.len(self.instances))?))
     }
 }
 

@@ -43,18 +43,28 @@ enum Rule {
     Priority(Levels),
 }
 
-/// The shares of the zones, for one set of usable instances.
+/// The instances of the zones and their shares, for one set of usable instances.
 #[derive(Clone, Debug, Default)]
 struct Routes {
     /// The usable instances for which this was computed; `None`: all.
     usable: Option<Vec<u32>>,
-    /// By zone, in order; empty when no zone is preferred.
+    /// The same by zone.
     zones: Vec<Vec<u32>>,
+    /// With priorities, by level: all instances that make up the service.
+    members: Vec<Vec<u32>>,
+    /// `None` if no zone is preferred.
+    shares: Option<Shares>,
+}
+
+#[derive(Clone, Debug)]
+struct Shares {
     /// The share of requests that stays in the caller's zone is `stays` ÷ `all`.
     stays: u64,
     all: u64,
     /// The capacity left in the zones up to this one, by zone.
     room: Vec<u64>,
+    /// With priorities, by level: whether it uses all its members.
+    panics: Vec<bool>,
 }
 
 impl ZoneAware {
@@ -111,7 +121,6 @@ impl ZoneAware {
         }
         let rule = Rule::Priority(Levels {
             config: *config,
-            members: None,
             spreads_in_total_panic: false,
         });
         Some(Self::with_rule(rule, within, instances, 0, level_of, 2))
@@ -134,7 +143,8 @@ impl ZoneAware {
             within: (0..zones).map(|_| within()).collect(),
             routes: Routes::default(),
         };
-        balancer.find_routes(Usable::All);
+        balancer.set_members(Usable::All);
+        balancer.find_routes(None);
         balancer
     }
 
@@ -158,13 +168,10 @@ impl ZoneAware {
 
     /// These instances make up the service from now on, usable or not.
     pub(super) fn set_members(&mut self, members: Usable<'_>) {
-        if let Rule::Priority(levels) = &mut self.rule {
-            levels.members = match members {
-                Usable::All => None,
-                Usable::Some(list) => Some(list.to_vec()),
-            };
+        if let Rule::Priority(_) = self.rule {
+            self.routes.members = by_zone(&self.zone_of, self.within.len(), members);
             let usable = self.routes.usable.take();
-            self.find_routes(usable.as_deref().map_or(Usable::All, Usable::Some));
+            self.find_routes(usable.as_deref());
         }
     }
 
@@ -177,14 +184,22 @@ impl ZoneAware {
         repick: u32,
         random: &mut impl FnMut() -> u64,
     ) -> Option<u32> {
-        if !self.routes.are_for(usable) {
-            self.find_routes(usable);
+        let (listed, left_out) = usable.split();
+        if listed != self.routes.usable.as_deref() {
+            self.find_routes(listed);
         }
-        if self.routes.zones.is_empty() {
+        let reduced = (!left_out.is_empty()).then(|| self.shares(&left_out));
+        let Some(shares) = reduced.as_ref().unwrap_or(&self.routes.shares) else {
             return self.everywhere.repick(now, usable, key, repick, random);
-        }
-        let zone = self.routes.zone(self.own, random);
+        };
+        let zone = shares.zone(self.own, random);
         let there = Usable::Some(&self.routes.zones[zone]);
+        let gaps = there.positions(self.instances, &left_out);
+        let there = if shares.panics.get(zone) == Some(&true) {
+            Usable::Some(&self.routes.members[zone])
+        } else {
+            there.except(&gaps)
+        };
         self.within[zone].repick(now, there, key, repick, random)
     }
 
@@ -207,81 +222,27 @@ impl ZoneAware {
         self.within[zone].ended(now, instance, latency, outcome);
     }
 
-    fn find_routes(&mut self, usable: Usable<'_>) {
-        let routes = &mut self.routes;
-        routes.usable = match usable {
-            Usable::All => None,
-            Usable::Some(list) => Some(list.to_vec()),
-        };
-        routes.zones.clear();
-        routes.room.clear();
-        let count = usable.len(self.instances);
-        let (min_cluster_size, callers) = match &self.rule {
+    fn find_routes(&mut self, listed: Option<&[u32]>) {
+        self.routes.usable = listed.map(<[u32]>::to_vec);
+        self.routes.zones = by_zone(&self.zone_of, self.within.len(), listed.into());
+        self.routes.shares = self.shares(&[]);
+    }
+
+    /// The shares of the zones if some of the usable instances are left out.
+    fn shares(&self, left_out: &[u32]) -> Option<Shares> {
+        let mut usable = Vec::from_iter(self.routes.zones.iter().map(|it| it.len() as u64));
+        for instance in left_out {
+            usable[usize::from(self.zone_of[*instance as usize])] -= 1;
+        }
+        match &self.rule {
             Rule::Fair {
                 min_cluster_size,
                 callers,
-            } => (*min_cluster_size, callers),
-            Rule::Priority(_) => return self.find_levels(usable),
-        };
-        if count < min_cluster_size.max(1) {
-            return;
-        }
-        routes.zones = by_zone(&self.zone_of, callers.len(), usable);
-        // A zone's capacity and its callers' load, both in units of 1 ÷ (callers × instances).
-        let all_callers: u64 = callers.iter().map(|&n| u64::from(n)).sum();
-        let takes = |zone: usize| routes.zones[zone].len() as u64 * all_callers;
-        let sends = |zone: usize| u64::from(callers[zone]) * u64::from(count);
-        routes.all = sends(self.own);
-        routes.stays = takes(self.own).min(routes.all);
-        let mut sum = 0;
-        for zone in 0..callers.len() {
-            // Full zones have no spare capacity; the caller's zone is one of them.
-            sum += takes(zone).saturating_sub(sends(zone));
-            routes.room.push(sum);
-        }
-    }
-
-    /// The same by priority.
-    fn find_levels(&mut self, usable: Usable<'_>) {
-        let Rule::Priority(Levels {
-            config,
-            members,
-            spreads_in_total_panic,
-        }) = &self.rule
-        else {
-            return;
-        };
-        let count = self.within.len();
-        let members = members.as_deref().map_or(Usable::All, Usable::Some);
-        let members = by_zone(&self.zone_of, count, members);
-        let mut zones = by_zone(&self.zone_of, count, usable);
-        let levels = zones.iter().zip(&members).map(|(usable, all)| Level {
-            healthy: usable.len() as u64,
-            all: all.len() as u64,
-        });
-        let levels: Vec<Level> = levels.collect();
-        let mut loads = config.loads(&levels);
-        let total: u64 = loads.iter().sum();
-        let is_lost = |level: &Level| level.all == 0 || config.panics(*level, total);
-        if *spreads_in_total_panic && levels.iter().all(is_lost) {
-            loads = levels.iter().map(|level| level.all).collect();
-        }
-        for ((zone, all), &level) in zones.iter_mut().zip(members).zip(&levels) {
-            if config.panics(level, total) {
-                *zone = all;
+            } => (usable.iter().sum::<u64>() >= u64::from(*min_cluster_size).max(1))
+                .then(|| Shares::fair(self.own, callers, &usable)),
+            Rule::Priority(levels) => {
+                Some(Shares::by_priority(levels, &self.routes.members, &usable))
             }
-        }
-        let routes = &mut self.routes;
-        routes.zones = zones;
-        // Without a usable instance, all requests stay in the first level: they fail there, or go to its instances in
-        // panic mode.
-        routes.all = loads.iter().sum();
-        routes.stays = loads[0];
-        let mut sum = 0;
-        routes.room.push(sum);
-        for load in &loads[1..] {
-            sum += load;
-            routes.room.push(sum);
         }
     }
 }
@@ -296,13 +257,43 @@ fn by_zone(zone_of: &[u16], zones: usize, instances: Usable<'_>) -> Vec<Vec<u32>
     sorted
 }
 
-impl Routes {
-    #[inline]
-    fn are_for(&self, usable: Usable<'_>) -> bool {
-        match (usable, &self.usable) {
-            (Usable::All, None) => true,
-            (Usable::Some(list), Some(known)) => list == known,
-            _ => false,
+impl Shares {
+    /// The callers and the usable instances are counted by zone.
+    fn fair(own: usize, callers: &[u32], usable: &[u64]) -> Self {
+        // A zone's capacity and its callers' load, both in units of 1 ÷ (callers × instances).
+        let all_callers: u64 = callers.iter().map(|&n| u64::from(n)).sum();
+        let all_usable: u64 = usable.iter().sum();
+        let takes = |zone: usize| usable[zone] * all_callers;
+        let sends = |zone: usize| u64::from(callers[zone]) * all_usable;
+        // Full zones have no spare capacity; the caller's zone is one of them.
+        let spare = (0..callers.len()).map(|zone| takes(zone).saturating_sub(sends(zone)));
+        Self {
+            stays: takes(own).min(sends(own)),
+            all: sends(own),
+            room: running_sums(spare),
+            panics: Vec::new(),
+        }
+    }
+
+    fn by_priority(rule: &Levels, members: &[Vec<u32>], usable: &[u64]) -> Self {
+        let levels = usable.iter().zip(members).map(|(&healthy, all)| Level {
+            healthy,
+            all: all.len() as u64,
+        });
+        let levels: Vec<Level> = levels.collect();
+        let mut loads = rule.config.loads(&levels);
+        let total: u64 = loads.iter().sum();
+        let panics = |level: &Level| rule.config.panics(*level, total);
+        if rule.spreads_in_total_panic && levels.iter().all(|it| it.all == 0 || panics(it)) {
+            loads = levels.iter().map(|level| level.all).collect();
+        }
+        // Without a usable instance, all requests stay in the first level: they fail there, or go to its instances in
+        // panic mode.
+        Self {
+            all: loads.iter().sum(),
+            stays: std::mem::take(&mut loads[0]),
+            room: running_sums(loads.into_iter()),
+            panics: levels.iter().map(panics).collect(),
         }
     }
 
@@ -316,6 +307,14 @@ impl Routes {
         let place = below(self.room.last().copied().unwrap_or(0), random);
         self.room.partition_point(|&room| room <= place)
     }
+}
+
+fn running_sums(numbers: impl Iterator<Item = u64>) -> Vec<u64> {
+    let add = |sum: &mut u64, number| {
+        *sum += number;
+        Some(*sum)
+    };
+    numbers.scan(0, add).collect()
 }
 
 /// Uniform below `n` (as for 32 bits; its bias is below `n` in 2^64).

@@ -26,13 +26,13 @@ impl Peers {
     /// Whether [`Self::count_end`] is needed.
     #[inline(always)]
     pub(crate) fn counts_attempts(&self) -> bool {
-        self.max_per_instance.is_some()
+        self.in_flight.is_some()
     }
 
     /// An attempt has ended, with an outcome if that says something about the instance.
     #[cold]
     pub(crate) fn count_end(&mut self, instance: u32, mut attempt: Attempt, server: &Instance) {
-        self.hosts.add_in_flight(instance, -1);
+        self.add_in_flight(instance, -1);
         if let Some(custom) = &mut self.custom {
             let is_answer = matches!(attempt.outcome, Some(Outcome::Success | Outcome::Degraded));
             attempt.queued = (is_answer && server.local == instance)

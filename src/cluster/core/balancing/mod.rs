@@ -7,6 +7,7 @@ mod callers;
 mod config;
 mod custom;
 mod hosts;
+mod in_flight;
 mod pick;
 mod shards;
 mod slow_start;
@@ -20,11 +21,12 @@ use clock::{Duration, Instant};
 pub(crate) use config::BalancingConfig;
 use hosts::Hosts;
 pub(crate) use hosts::{Connectivity, Subchannel};
+use in_flight::InFlight;
 use policy::balance::{Balancer, Connections, Zones};
 use policy::config::BalancerConfig;
 use policy::custom::balancer::BalancerDriver;
 use policy::{Outcome, OutlierDetector, Usable};
-use shards::Shards;
+use shards::KnownShards;
 use slow_start::SlowStart;
 use std::collections::BTreeMap;
 
@@ -75,10 +77,10 @@ pub(crate) struct Peers {
     /// Sends fewer requests to new instances.
     slow_start: Option<Box<SlowStart>>,
     /// An instance with so many of its requests is passed over, as with `maxconn` of a server in HAProxy.
-    max_per_instance: Option<u32>,
+    in_flight: Option<Box<InFlight>>,
     canaries: Option<Box<Canaries>>,
     /// Keeps each tenant at its own instances.
-    shards: Option<Box<Shards>>,
+    shards: Option<Box<KnownShards>>,
     /// For each call between two attempts at the same instance: that instance.
     waiting: Vec<u32>,
     /// For draws: see [`crate::core::DrawNumbers`].
@@ -117,7 +119,7 @@ impl Peers {
             number: 0,
             slow_start: None,
             repeats: false,
-            max_per_instance: None,
+            in_flight: None,
             canaries: None,
             shards: None,
             waiting: Vec::new(),
@@ -189,10 +191,10 @@ impl Peers {
         });
         self.locate(choice, all_instances);
         self.repeats = config::repeats(&choice.balancer) || self.custom.is_some();
-        self.max_per_instance = choice.max_per_instance;
-        self.tracks_outcomes = self.hosts.tracks_outcomes()
-            || self.connections.is_some()
-            || self.max_per_instance.is_some();
+        self.in_flight =
+            (choice.max_per_instance).map(|max| Box::new(InFlight::new(max, instances)));
+        self.tracks_outcomes =
+            self.hosts.tracks_outcomes() || self.connections.is_some() || self.counts_attempts();
         let first = all_instances.partition_point(|instance| instance.service < self.service);
         let has_leader = all_instances
             .get(first)
@@ -201,7 +203,7 @@ impl Peers {
         self.needs_slots = choice.needs_slots;
         self.tracks_attempts |= self.needs_slots;
         self.slow_start = SlowStart::of(choice).map(Box::new);
-        self.shards = choice.shards.map(Box::new);
+        self.shards = choice.shards.map(|it| Box::new(KnownShards::new(it)));
         self.hosts_changed();
         std::mem::take(&mut self.ejected)
     }
@@ -210,6 +212,9 @@ impl Peers {
     fn hosts_changed(&mut self) {
         if self.leader != NONE && !self.hosts.is_candidate(self.leader) {
             self.leader = NONE;
+        }
+        if let Some(shards) = &mut self.shards {
+            shards.forget();
         }
         if self.has_levels {
             let members = self.hosts.members();
@@ -266,7 +271,7 @@ impl Peers {
         self.balancer.sent(now, instance);
         if self.tracks_outcomes {
             if self.counts_attempts() {
-                self.hosts.add_in_flight(instance, 1);
+                self.add_in_flight(instance, 1);
                 if let Some(custom) = &mut self.custom {
                     custom.sent(instance);
                 }
@@ -285,13 +290,19 @@ impl Peers {
             if counts {
                 self.balancer.sent(now, instance);
             }
-            self.hosts.add_in_flight(instance, 1);
+            self.add_in_flight(instance, 1);
         } else if let Some(at) = self.waiting.iter().position(|known| *known == instance) {
             self.waiting.swap_remove(at);
             if counts {
                 (self.balancer).ended(now, instance, Duration::ZERO, Outcome::Unavailable);
             }
-            self.hosts.add_in_flight(instance, -1);
+            self.add_in_flight(instance, -1);
+        }
+    }
+
+    fn add_in_flight(&mut self, instance: u32, more: i32) {
+        if let Some(in_flight) = &mut self.in_flight {
+            in_flight.add(instance, more);
         }
     }
 

@@ -76,7 +76,7 @@ impl Peers {
                     balance(balancer, now, usable, HashInput(keys, key, origin, 0))
                 });
             }
-            if self.max_per_instance.is_some() || self.canaries.is_some() {
+            if self.counts_attempts() || self.canaries.is_some() {
                 return self.pick_preferred(now, &[], hashed, all);
             }
             self.hosts.usable(now)
@@ -90,14 +90,14 @@ impl Peers {
     /// is no other. A tenant never leaves its shard, or it would take its trouble to all instances.
     #[cold]
     fn pick_in_shard(&mut self, now: Instant, attempted: &[u32], hashed: HashInput) -> u32 {
-        let Some(shards) = &self.shards else {
+        let Some(shards) = &mut self.shards else {
             return NONE;
         };
         let members = (0..self.instances).filter(|it| self.hosts.is_in_rotation(*it));
-        let mut shard = shards.of(hashed.2.tenant(), members.collect());
+        let mut shard = shards.of(hashed.2.tenant(), members);
         shard.retain(|instance| self.hosts.is_candidate(*instance));
-        let healthy = self.hosts.usable_without(now, &[]);
-        prefer(&mut shard, |it| healthy.contains(it));
+        let healthy = self.hosts.usable(now);
+        prefer(&mut shard, |it| healthy.contains(*it));
         prefer(&mut shard, |it| !attempted.contains(it));
         if shard.is_empty() {
             return NONE;
@@ -115,8 +115,10 @@ impl Peers {
         hashed: HashInput,
         all: &[Instance],
     ) -> u32 {
-        let mut choice = self.hosts.usable_without(now, &[]);
+        let (mut usable, count) = (self.hosts.usable(now), self.instances);
+        let mut choice;
         if let Some((share, is_canary)) = self.canaries.as_deref() {
+            choice = usable.list(count);
             let mut random = Keyed::new(hashed.1 ^ CANARY);
             let wants_canary = random.unit() < *share;
             let has_any = prefer(&mut choice, |host| {
@@ -127,15 +129,16 @@ impl Peers {
                 prefer(&mut choice, |host| !attempted.contains(host));
                 return choice[random.below(choice.len() as u32) as usize];
             }
+            usable = Usable::Some(&choice);
         }
-        let has_room = |it: &u32| {
-            self.max_per_instance
-                .is_none_or(|max| self.hosts.in_flight(*it) < max)
-        };
-        if prefer(&mut choice, has_room) {
-            prefer(&mut choice, |it| !attempted.contains(it));
-        }
+        let full = self.in_flight.as_ref().map_or(&[][..], |it| it.full());
+        let full = usable.positions(count, full);
+        let with_room = usable.except(&full);
+        let tried = with_room.positions(count, attempted);
+        let wishes = [with_room.except(&tried), with_room];
+        let choice = (wishes.into_iter().find(|it| it.len(count) > 0)).unwrap_or(usable);
         if let Some(custom) = &mut self.custom {
+            let choice = choice.list(count);
             let first = all.partition_point(|it| it.service < self.service);
             for &number in &choice {
                 let server = &all[first + number as usize];
@@ -147,7 +150,7 @@ impl Peers {
             let picked = custom.pick(now, &choice, key, &mut || random.next_u64());
             return picked.unwrap_or(NONE);
         }
-        balance(&mut self.balancer, now, Usable::Some(&choice), hashed)
+        balance(&mut self.balancer, now, choice, hashed)
     }
 
     /// The instance of one of the connections; one in `attempted` only if there is no other.
@@ -183,13 +186,15 @@ impl Peers {
         if self.shards.is_some() {
             return self.pick_in_shard(now, attempted, hashed);
         }
-        if self.max_per_instance.is_some() || self.canaries.is_some() {
+        if self.counts_attempts() || self.canaries.is_some() {
             return self.pick_preferred(now, attempted, hashed, all);
         }
-        let others = self.hosts.usable_without(now, attempted);
-        let picked = match &others[..] {
-            [] => NONE,
-            others => balance(&mut self.balancer, now, Usable::Some(others), hashed),
+        let usable = self.hosts.usable(now);
+        let tried = usable.positions(self.instances, attempted);
+        let others = usable.except(&tried);
+        let picked = match others.len(self.instances) {
+            0 => NONE,
+            _ => balance(&mut self.balancer, now, others, hashed),
         };
         match picked {
             // All are in `attempted`, or the others have no weight.

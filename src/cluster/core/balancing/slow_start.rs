@@ -71,22 +71,16 @@ impl SlowStart {
             balancer.set_weights(&self.weights);
             return balance(balancer, hosts.usable(now), key);
         }
-        let mut refused = Vec::new();
+        let (mut refused, count) = (Vec::new(), hosts.count);
         let mut last = NONE;
         for number in 0..MAX_PICKS {
             let key = match number {
                 0 => key,
                 again => Keyed::child(key, again),
             };
-            let picked = if refused.is_empty() {
-                balance(balancer, hosts.usable(now), key)
-            } else {
-                balance(
-                    balancer,
-                    Usable::Some(&hosts.usable_without(now, &refused)),
-                    key,
-                )
-            };
+            let usable = hosts.usable(now);
+            let gaps = usable.positions(count, &refused);
+            let picked = balance(balancer, usable.except(&gaps), key);
             if picked == NONE {
                 break;
             }

@@ -3,7 +3,7 @@
 use clock::{Duration, Instant};
 use proptest::prelude::*;
 use std::collections::BTreeMap;
-use stormglass_policy::config::BalancerConfig;
+use stormglass_policy::config::{BalancerConfig, PriorityLevels};
 use stormglass_policy::{Balancer, Outcome, Usable, Zones};
 
 const NOW: Instant = Instant::ZERO;
@@ -246,15 +246,70 @@ fn subset() -> impl Strategy<Value = Vec<u32>> {
     prop::collection::btree_set(0u32..12, 0..12).prop_map(|set| set.into_iter().collect())
 }
 
+/// The zones of twelve instances, and of three callers.
+const ZONES: Zones<'_> = Zones {
+    own: Some(1),
+    instances: &[0, 0, 0, 0, 1, 1, 2, 1, 2, 2, 2, 0],
+    callers: &[1, 2, 0],
+};
+
+#[test]
+fn a_hedge_moves_only_the_maglev_keys_of_the_instance_that_it_avoids() {
+    let config = BalancerConfig::Maglev {
+        keys: 1_000,
+        table_size: 251,
+    };
+    let mut balancer = Balancer::new(&config, 12, 0);
+    for key in 0..1_000 {
+        let [usual, hedged] = [Usable::All, Usable::All.except(&[3])]
+            .map(|usable| balancer.pick(NOW, usable, key, &mut || 0).unwrap());
+        assert_ne!(hedged, 3);
+        assert!(usual == 3 || hedged == usual, "key {key}");
+    }
+}
+
 proptest! {
+    #[test]
+    fn leaving_instances_out_picks_as_the_list_of_the_others_does(
+        kind in 0..all_kinds().len(),
+        has_levels: bool,
+        seed: u64,
+        steps in prop::collection::vec((prop::option::of(subset()), subset(), subset()), 1..40),
+    ) {
+        let config = &all_kinds()[kind];
+        prop_assume!(!matches!(config, BalancerConfig::Maglev { .. }));
+        let mut listing = if has_levels {
+            Balancer::with_priority(&PriorityLevels::default(), config, 12, seed, &ZONES)
+        } else {
+            Balancer::with_zones(config, 12, seed, &ZONES)
+        };
+        let mut leaving = listing.clone();
+        for (key, (known, full, tried)) in (0..).zip(steps) {
+            let tried = &tried[..tried.len().min(2)];
+            let mut others = known.clone().unwrap_or((0..12).collect());
+            others.retain(|it| !full.contains(it) && !tried.contains(it));
+            let known = Usable::from(known.as_deref());
+            let full = known.positions(12, &full);
+            let with_room = known.except(&full);
+            let tried = with_room.positions(12, tried);
+            let untried = with_room.except(&tried);
+            prop_assert_eq!(&untried.list(12), &others);
+            let picked = leaving.pick(NOW, untried, key, &mut dice(seed ^ key));
+            prop_assert_eq!(picked, listing.pick(NOW, Usable::Some(&others), key, &mut dice(seed ^ key)));
+            if let Some(instance) = picked {
+                leaving.sent(NOW, instance);
+                listing.sent(NOW, instance);
+            }
+        }
+    }
+
     #[test]
     fn only_usable_instances_are_picked_and_someone_if_there_is_one(
         kind in 0..all_kinds().len(),
         seed: u64,
         steps in prop::collection::vec((subset(), any::<u64>(), any::<bool>()), 1..60),
     ) {
-        let zones = Zones { own: Some(1), instances: &[0, 0, 0, 0, 1, 1, 2, 1, 2, 2, 2, 0], callers: &[1, 2, 0] };
-        let mut balancer = Balancer::with_zones(&all_kinds()[kind], 12, seed, &zones);
+        let mut balancer = Balancer::with_zones(&all_kinds()[kind], 12, seed, &ZONES);
         let mut dice = dice(seed);
         let (mut now, mut out) = (NOW, Vec::new());
         for (usable, key, ends) in steps {

@@ -16,7 +16,7 @@ use policy::{Outcome, OutlierDetector, Usable};
 /// What one caller instance knows of the hosts of one service.
 #[derive(Debug)]
 pub(crate) struct Hosts {
-    count: u32,
+    pub(super) count: u32,
     /// Empty as long as all are [`Host::UNTOUCHED`].
     records: Vec<Host>,
     /// The hosts that are discovered and in the rotation, ascending; `None`: all.
@@ -39,8 +39,6 @@ struct Host {
     is_in_rotation: bool,
     /// For Envoy: whether it is discovered and not ejected, as of the last [`Hosts::notice_changes`].
     is_healthy: bool,
-    /// The caller's requests there; only counted for `max_per_instance`.
-    in_flight: u32,
     /// When it became a candidate; [`Instant::NEVER`] if it is none, or was one when the caller started.
     candidate_since: Instant,
     subchannel: Subchannel,
@@ -59,7 +57,6 @@ impl Host {
         is_discovered: true,
         is_in_rotation: true,
         is_healthy: true,
-        in_flight: 0,
         candidate_since: Instant::NEVER,
         subchannel: Subchannel::IDLE,
     };
@@ -214,7 +211,7 @@ impl Hosts {
     pub(super) fn usable(&mut self, now: Instant) -> Usable<'_> {
         self.catch_up(now);
         let known = match self.rules {
-            Rules::Plain => self.candidates.as_deref().map_or(Usable::All, Usable::Some),
+            Rules::Plain => self.candidates.as_deref().into(),
             Rules::Envoy(_) => return Usable::Some(&self.ready),
             Rules::Grpc(_) => Usable::Some(&self.ready),
         };
@@ -224,32 +221,20 @@ impl Hosts {
         }
     }
 
-    /// The same as a list, without those in `apart`.
-    pub(super) fn usable_without(&mut self, now: Instant, apart: &[u32]) -> Vec<u32> {
-        let count = self.count;
-        let mut usable = to_list(self.usable(now), count);
-        usable.retain(|host| !apart.contains(host));
-        usable
-    }
-
     /// The hosts that would be usable if discovery listed them all.
     pub(super) fn usable_if_discovered(&mut self, now: Instant) -> Vec<u32> {
         self.catch_up(now);
         let in_rotation = self.list(|host| host.is_in_rotation);
         match &mut self.detector {
             None => in_rotation,
-            Some(detector) => to_list(
-                detector.usable_among(now + self.phase, Usable::Some(&in_rotation)),
-                self.count,
-            ),
+            Some(detector) => detector
+                .usable_among(now + self.phase, Usable::Some(&in_rotation))
+                .list(self.count),
         }
     }
 
     pub(crate) fn is_usable(&mut self, now: Instant, host: u32) -> bool {
-        match self.usable(now) {
-            Usable::All => true,
-            Usable::Some(usable) => usable.binary_search(&host).is_ok(),
-        }
+        self.usable(now).contains(host)
     }
 
     /// Whether some hosts may not be usable.
@@ -290,16 +275,6 @@ impl Hosts {
             .map_or(0, |detector| detector.ejected())
     }
 
-    pub(super) fn in_flight(&self, host: u32) -> u32 {
-        self.get(host).in_flight
-    }
-
-    /// Counts a request at a host, or its end. One from before the caller's restart is no longer counted.
-    pub(super) fn add_in_flight(&mut self, host: u32, more: i32) {
-        let in_flight = &mut self.records_mut()[host as usize].in_flight;
-        *in_flight = in_flight.saturating_add_signed(more);
-    }
-
     /// An attempt sets out to a host. Returns whether a ping has been waiting for that.
     #[inline]
     pub(super) fn sent(&mut self, now: Instant, host: u32) -> bool {
@@ -334,12 +309,5 @@ impl Hosts {
                 self.notice_changes(now);
             }
         }
-    }
-}
-
-fn to_list(usable: Usable<'_>, count: u32) -> Vec<u32> {
-    match usable {
-        Usable::Some(usable) => usable.to_vec(),
-        Usable::All => (0..count).collect(),
     }
 }
