@@ -23,6 +23,8 @@ pub(crate) struct Reporter {
     pub(crate) counters: Counters,
     /// Whether the observer wants every call and every request.
     pub(crate) details: bool,
+    /// Whether it wants the end of each request of a workload.
+    pub(crate) request_ends: bool,
     /// The world's time.
     pub(crate) now: Instant,
     pending: Vec<(Instant, Fact)>,
@@ -141,9 +143,13 @@ macro_rules! facts {
                 false
             }
             /// Whether it wants every call and every request. An observer that does not want them reads the
-            /// counters, which makes a run much faster. Asked when a run begins.
+            /// counters, which makes a run much faster. Asked when a run begins, and after each [`tick`](Self::tick).
             fn wants_details(&self) -> bool {
                 true
+            }
+            /// Whether it wants [`Self::request_ended`], which costs far less than the details; asked when a run begins.
+            fn wants_request_ends(&self) -> bool {
+                false
             }
             /// Whether it wants causes ([`Self::request_failed`]), which take some time for each failure; asked when a
             /// run begins. It makes no other difference to a run.
@@ -327,6 +333,8 @@ facts! {
     fn request_failed(edge: EdgeId, started: Instant, outcome: Outcome, chain: ChainId);
     /// A request of a workload gets a degraded answer for this reason. Reported like [`Self::request_failed`].
     fn degraded(edge: EdgeId, started: Instant, chain: ChainId);
+    /// A request of a workload has ended. Its random `key` tells it from the others.
+    fn request_ended(edge: EdgeId, started: Instant, outcome: Outcome, key: u64);
     /// A fault of the model (by its index) has begun or ended; one with `each`, by one of its clocks.
     fn fault(fault: usize, active: bool);
     /// A fact about a single request; reported if [`Self::wants_details`] returns `true`.

@@ -41,7 +41,7 @@ impl World {
         if observer.wants_causes() {
             self.core.track_causes();
         }
-        self.core.reporter.details = observer.wants_details();
+        self.core.reporter.request_ends = observer.wants_request_ends();
         // The number of a timer must fit into an event, and half of the range may be used up between two
         // checks.
         let max = (1 << (SLOT_BITS - 1)) / self.core.stride;
@@ -195,6 +195,9 @@ impl World {
                 Exit::Finished => {
                     self.core.engine.advance(*tick);
                     *tick = self.tick(observer, *tick)?;
+                    if self.core.reporter.details {
+                        return Ok(Exit::Handled);
+                    }
                 }
                 exit => return Ok(exit),
             }
@@ -249,7 +252,9 @@ impl World {
         if observer.wants_readings(now) {
             self.core.take_readings(now);
         }
-        observer.tick(now, &mut self.core.reporter.counters)
+        let next = observer.tick(now, &mut self.core.reporter.counters);
+        self.core.reporter.details = observer.wants_details();
+        next
     }
 
     /// Moves to the time of the event that was taken, and calls the observer if its `tick` has come.

@@ -98,6 +98,7 @@ impl Core {
     pub(crate) fn may_run_compact(&self) -> bool {
         self.paths.fastest == Path::Compact
             && self.engine.events() == 0
+            && !self.reporter.request_ends
             && self.may_run_fast()
             && !self.needs_complete_profile()
     }

@@ -250,6 +250,11 @@ impl Core {
         let (parent, key, order) = (record.parent, record.key, record.origin.order);
         let has_failed_at_once = !outcome.is_success() && record.started == self.now;
         self.report_end(call, outcome);
+        if self.reporter.request_ends && parent == TaskId::NONE {
+            let started = self.calls[call].started;
+            self.reporter
+                .request_ended(site.index(), started, outcome, key);
+        }
         if !outcome.is_success() && parent == TaskId::NONE {
             self.count_failed_key(call);
         }

@@ -206,8 +206,8 @@ impl Core {
 
         let record = &self.calls[call];
         let (site, parent) = (record.site, record.parent);
-        let counters = &mut self.reporter.counters;
         if parent != TaskId::NONE {
+            let counters = &mut self.reporter.counters;
             let phase = counters.phase(record.started);
             counters.calls[self.sites[site].edge as usize].ends(self.now, phase, Outcome::Success);
             self.calls.remove(call);
@@ -219,11 +219,13 @@ impl Core {
         }
         if record.origin.order != OrderId::NONE
             || record.is_sampled
+            || self.reporter.request_ends
             || self.workloads[site.index()].is_closed()
         {
             return self.slow_path(|core| core.end_call(call, Outcome::Success));
         }
         // A workload, its site and its edge have the same number.
+        let counters = &mut self.reporter.counters;
         counters.call_ended(self.now, site.index(), record.started, Outcome::Success);
         self.open_requests[site.index()].remove(call.index());
         self.calls.remove(call);

@@ -19,10 +19,11 @@ use crate::trials::progress::{Progress, Ticker};
 use crate::trials::run::Options;
 use crate::trials::trial::Trial;
 use clock::{Duration, Instant};
-use cluster::{Counters, EndReason, Ended, Observer, SpanFact, Tick};
-use follow::{Tracer, put};
+use cluster::{Counters, EdgeId, EndReason, Ended, Observer, SpanFact, Tick};
+use follow::Tracer;
 use model::Model;
 use pick::{Picker, Request};
+use policy::Outcome;
 use record::Traces;
 use std::ops::RangeInclusive;
 
@@ -60,23 +61,18 @@ pub fn trace(
     let only = options.workload.as_deref();
     let only = only.map(|name| find_workload(model, name)).transpose()?;
     let warmup = warmup(model, &Options::default(), progress)?.length;
+    let duration = model.run.duration;
     let mut first = RequestEnds {
         pick: Picker::new(options.slowest, options.failed),
         only,
-        span: Instant::ZERO + warmup..=Instant::ZERO + model.run.duration,
-        requests: vec![0; model.workloads.len()],
-        calls: Vec::new(),
+        count: 0,
+        span: Instant::ZERO + warmup..=Instant::ZERO + duration,
     };
     let trial = || Trial::new(model, &Options::default(), progress, options.replication);
-    let duration = model.run.duration;
-    let (ended, _) = listen(trial(), duration, progress, &mut |now, fact| {
-        first.observe(now, fact)
-    })?;
+    let (ended, _) = listen(trial(), duration, progress, Pass::Choose(&mut first))?;
     let second = trial();
     let mut follow = Tracer::new(model, second.world.edges(), &first.pick.chosen());
-    let (again, followed) = listen(second, duration, progress, &mut |now, fact| {
-        follow.observe(now, fact)
-    })?;
+    let (again, followed) = listen(second, duration, progress, Pass::Follow(&mut follow))?;
     assert_eq!(
         (ended.fingerprint, ended.events),
         (again.fingerprint, again.events),
@@ -108,18 +104,17 @@ pub fn trace(
     })
 }
 
-/// Runs a world, follows its requests to their ends, and hands each fact about a span to `observe`. Also returns the time
-/// until which they were followed.
+/// Runs a world, and follows its requests to their ends. Also returns the time until which they were followed.
 fn listen(
     mut trial: Trial,
     duration: Duration,
     progress: &Progress,
-    observe: &mut dyn FnMut(Instant, SpanFact),
+    pass: Pass<'_, '_>,
 ) -> Result<(Ended, Instant), StudyError> {
     progress.expect(duration);
     let ticker = Ticker::new(duration, progress);
     let mut listener = Listener {
-        observe,
+        pass,
         ticker,
         end: Instant::ZERO + duration,
     };
@@ -144,60 +139,71 @@ fn listen(
 }
 
 /// Observes both runs.
-struct Listener<'a> {
-    observe: &'a mut dyn FnMut(Instant, SpanFact),
+struct Listener<'a, 'm> {
+    pass: Pass<'a, 'm>,
     ticker: Ticker<'a>,
     /// Progress is not reported beyond it.
     end: Instant,
+}
+
+enum Pass<'a, 'm> {
+    Choose(&'a mut RequestEnds),
+    Follow(&'a mut Tracer<'m>),
 }
 
 /// Records the ends of requests.
 struct RequestEnds {
     pick: Picker,
     only: Option<usize>,
+    count: u64,
     /// Only the requests that began in it count.
     span: RangeInclusive<Instant>,
-    /// By workload: the number of requests so far.
-    requests: Vec<u64>,
-    /// By slot of its call: a request in progress.
-    calls: Vec<Option<Request>>,
 }
 
-impl RequestEnds {
-    fn observe(&mut self, now: Instant, fact: SpanFact) {
-        match fact {
-            SpanFact::CallBegins { call, by, edge, .. } => {
-                put(&mut self.calls, call.index(), None);
-                // The edges of workloads come first.
-                if by.is_some() || edge as usize >= self.requests.len() {
-                    return;
-                }
-                let count = &mut self.requests[edge as usize];
-                let number = core::mem::replace(count, *count + 1);
-                let wanted = self.only.is_none_or(|only| only == edge as usize);
-                let request = (wanted && self.span.contains(&now)).then_some(Request {
-                    started: now,
-                    workload: edge,
-                    number,
-                });
-                put(&mut self.calls, call.index(), request);
-            }
-            SpanFact::CallEnds { call, outcome } => {
-                if let Some(request) = self.calls.get_mut(call.index()).and_then(Option::take) {
-                    self.pick.ended(now, request, outcome);
-                }
-            }
-            _ => {}
-        }
-    }
-}
-
-impl Observer for Listener<'_> {
-    fn tick(&mut self, now: Instant, _: &mut Counters) -> Tick {
+impl Observer for Listener<'_, '_> {
+    fn tick(&mut self, now: Instant, counters: &mut Counters) -> Tick {
+        let next_start = match &mut self.pass {
+            Pass::Choose(_) => None,
+            Pass::Follow(tracer) => tracer.tick(now, counters),
+        };
         if now > self.end {
             return Tick::At(Instant::NEVER);
         }
-        self.ticker.tick(now)
+        match (self.ticker.tick(now), next_start) {
+            (Tick::At(next), Some(start)) => Tick::At(next.min(start)),
+            (tick, _) => tick,
+        }
+    }
+
+    fn wants_details(&self) -> bool {
+        matches!(&self.pass, Pass::Follow(tracer) if tracer.is_following())
+    }
+
+    fn wants_request_ends(&self) -> bool {
+        matches!(self.pass, Pass::Choose(_))
+    }
+
+    fn request_ended(
+        &mut self,
+        now: Instant,
+        edge: EdgeId,
+        started: Instant,
+        outcome: Outcome,
+        key: u64,
+    ) {
+        if let Pass::Choose(ends) = &mut self.pass
+            && ends.only.is_none_or(|only| only == edge)
+            && ends.span.contains(&started)
+        {
+            let request = Request {
+                started,
+                workload: edge as u32,
+                place: ends.count,
+                key,
+            };
+            ends.count += 1;
+            ends.pick.ended(now, request, outcome);
+        }
     }
 
     fn should_stop(&mut self) -> bool {
@@ -205,6 +211,8 @@ impl Observer for Listener<'_> {
     }
 
     fn span(&mut self, now: Instant, fact: SpanFact) {
-        (self.observe)(now, fact);
+        if let Pass::Follow(tracer) = &mut self.pass {
+            tracer.observe(now, fact);
+        }
     }
 }

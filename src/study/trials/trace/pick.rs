@@ -8,12 +8,14 @@ use policy::Outcome;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// A request of a workload, by the workload's index and its number there, from 0.
+/// A request of a workload, by the workload's index and its random key.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) struct Request {
     pub(super) started: Instant,
     pub(super) workload: u32,
-    pub(super) number: u64,
+    /// How many requests have ended before it. Of two that began together, this makes one the earlier.
+    pub(super) place: u64,
+    pub(super) key: u64,
 }
 
 /// Gets every request that has ended, and keeps a few.
@@ -22,6 +24,8 @@ pub(super) struct Picker {
     slowest: usize,
     failed: usize,
     slow: BTreeSet<(Duration, Reverse<Request>)>,
+    /// Requests that take less time are not among the slowest.
+    too_fast: Duration,
     /// By number of the outcome.
     failures: BTreeMap<u8, EvenSample>,
     /// The number of each outcome, by workload.
@@ -34,6 +38,7 @@ impl Picker {
             slowest: slowest as usize,
             failed: failed as usize,
             slow: BTreeSet::new(),
+            too_fast: Duration::ZERO,
             failures: BTreeMap::new(),
             counts: BTreeMap::new(),
         }
@@ -45,9 +50,12 @@ impl Picker {
             ended.succeeded += 1;
             // Of equally slow requests, the first one.
             let key = (now.since(request.started), Reverse(request));
+            if key.0 < self.too_fast {
+                return;
+            }
             self.slow.insert(key);
             if self.slow.len() > self.slowest {
-                self.slow.pop_first();
+                self.too_fast = self.slow.pop_first().map_or(key.0, |dropped| dropped.0);
             }
             return;
         }
@@ -129,7 +137,8 @@ mod tests {
         Request {
             started: Instant::from_nanos(number * 10),
             workload: 0,
-            number,
+            place: number,
+            key: number,
         }
     }
 
@@ -141,7 +150,7 @@ mod tests {
             pick.ended(end, request, outcome);
         }
         let chosen = pick.chosen().into_iter();
-        chosen.map(|(r, chosen)| (r.number, chosen)).collect()
+        chosen.map(|(r, chosen)| (r.key, chosen)).collect()
     }
 
     #[test]

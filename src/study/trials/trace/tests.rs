@@ -402,3 +402,36 @@ workloads: {u: {target: first.e, policy: p, batch: {size: 1}}}
         ]
     );
 }
+
+/// Requests arrive and are served long after their callers have given up, and some messages are lost.
+#[test]
+fn a_trace_is_the_same_whether_or_not_the_whole_run_is_followed() {
+    let text = "
+run: {duration: 20s, warmup: 0s}
+network: {within_zone: {latency: {lognormal: {p50: 20ms, p99: 400ms}}, loss: 2%}}
+policies: {hasty: [{retry: {attempts: 2}}, {timeout: 150ms}]}
+services:
+  web: {workers: 8, endpoints: {get: [{compute: 5ms}, {call: db.get, policy: hasty}]}}
+  db: {workers: 4, endpoints: {get: [{compute: {exponential: {mean: 40ms}}}]}}
+workloads: {users: {target: web.get, policy: hasty, arrivals: {poisson: {rate: 20/s}}}}
+";
+    let of = |slowest, failed| {
+        let options = TraceOptions {
+            slowest,
+            failed,
+            ..FEW
+        };
+        let found = trace(&testing::model(text), &options, &Progress::new());
+        found.unwrap().traces
+    };
+    let all = of(1000, 1000);
+    let numbers = BTreeSet::from_iter(all.iter().map(|trace| trace.number));
+    assert_eq!(numbers, (1..=all.len() as u64).collect());
+    for count in 1..=6 {
+        let few = of(count, count);
+        assert_eq!(few.len(), 2 * count as usize);
+        for trace in &few {
+            assert_eq!(Some(trace), all.iter().find(|it| it.id == trace.id));
+        }
+    }
+}

@@ -26,25 +26,33 @@ pub(super) struct Tree {
     chosen: Chosen,
     key: u64,
     spans: Vec<Span>,
+    /// The number of spans that have not ended.
+    open: usize,
     dropped: u64,
 }
 
 impl Tree {
     /// Nothing is known of the request yet.
-    pub(super) fn new(workload: String, number: u64, chosen: Chosen) -> Self {
+    pub(super) fn new(workload: String, key: u64, chosen: Chosen) -> Self {
         Self {
             workload,
-            number,
+            number: 0,
             chosen,
-            key: 0,
+            key,
             spans: Vec::new(),
+            open: 0,
             dropped: 0,
         }
     }
 
-    /// The key of the request, from which its identity is derived.
-    pub(super) fn keyed(&mut self, key: u64) {
-        self.key = key;
+    /// The request has this number in its workload, from 0.
+    pub(super) fn numbered(&mut self, number: u64) {
+        self.number = number;
+    }
+
+    /// Whether something may still be done for it. That is unknown once a span has been dropped.
+    pub(super) fn is_busy(&self) -> bool {
+        self.open > 0 || self.dropped > 0
     }
 
     /// Starts a span, if there is room for it. Only the first span has no parent.
@@ -61,6 +69,7 @@ impl Tree {
             return None;
         }
         let at = now.as_nanos();
+        self.open += 1;
         self.spans.push(Span {
             id: String::new(),
             parent,
@@ -118,6 +127,7 @@ impl Tree {
         if let Some(id) = id
             && core::mem::replace(&mut self.spans[id as usize].unfinished, false)
         {
+            self.open -= 1;
             let span = &mut self.spans[id as usize];
             span.end_ns = now.as_nanos();
             span.outcome = outcome.map(str::to_owned);

@@ -1,6 +1,7 @@
 //! Follows chosen requests through a replication, and turns the reported facts about them into spans.
 //!
-//! For each slot that works for a chosen request, it keeps the span. All other slots cost one lookup.
+//! For each slot that works for a chosen request, it keeps the span. All other slots cost one lookup. The details slow a
+//! run down severalfold, so it asks for them only while something may be done for a chosen request.
 
 mod tasks;
 
@@ -8,17 +9,22 @@ use super::pick::Request;
 use super::record::{Chosen, SpanKind, Trace};
 use super::tree::{Actor, Id, Tree, outcome_of_given_up};
 use clock::Instant;
-use cluster::{CallId, Edge, InstanceRef, Refusal, SpanFact, TaskId};
+use cluster::{CallId, Counters, Edge, InstanceRef, Refusal, SpanFact, TaskId};
 use model::Model;
 use policy::Outcome;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Follows chosen requests.
 pub(super) struct Tracer<'a> {
     model: &'a Model,
     edges: Vec<Edge>,
-    /// By workload and number: the position of the request's tree.
+    /// By workload and key: the position of the request's tree.
     wanted: BTreeMap<(u32, u64), usize>,
+    /// When those requests begin that have not begun before the last tick.
+    starts: BTreeSet<Instant>,
+    is_following: bool,
+    /// The slots of followed attempts that are on their way, or were lost. An instance may yet get one whose span has ended.
+    in_transit: BTreeSet<usize>,
     /// By workload: the number of requests so far.
     requests: Vec<u64>,
     trees: Vec<Tree>,
@@ -80,15 +86,18 @@ impl Task {
 impl<'a> Tracer<'a> {
     pub(super) fn new(model: &'a Model, edges: &[Edge], chosen: &[(Request, Chosen)]) -> Self {
         let wanted = chosen.iter().enumerate();
-        let wanted = wanted.map(|(tree, (r, _))| ((r.workload, r.number), tree));
+        let wanted = wanted.map(|(tree, (r, _))| ((r.workload, r.key), tree));
         let trees = chosen.iter().map(|(request, chosen)| {
             let workload = model.workloads[request.workload as usize].name.clone();
-            Tree::new(workload, request.number, *chosen)
+            Tree::new(workload, request.key, *chosen)
         });
         Self {
             model,
             edges: edges.to_vec(),
             wanted: wanted.collect(),
+            starts: chosen.iter().map(|(request, _)| request.started).collect(),
+            is_following: false,
+            in_transit: BTreeSet::new(),
             requests: vec![0; model.workloads.len()],
             trees: trees.collect(),
             calls: Vec::new(),
@@ -105,6 +114,32 @@ impl<'a> Tracer<'a> {
             .into_iter()
             .map(|tree| tree.finish(now))
             .collect()
+    }
+
+    /// Decides whether it follows the run from now on. Returns when the next chosen request begins.
+    pub(super) fn tick(&mut self, now: Instant, counters: &Counters) -> Option<Instant> {
+        self.starts = self.starts.split_off(&now);
+        let is_needed = self.starts.contains(&now) || self.is_following && self.is_busy();
+        if is_needed && !self.is_following {
+            // Other requests have taken the slots in the meantime.
+            self.calls.clear();
+            self.tasks.clear();
+            for (count, calls) in self.requests.iter_mut().zip(&counters.calls) {
+                *count = calls.started;
+            }
+        }
+        self.is_following = is_needed;
+        self.starts.iter().copied().find(|start| *start > now)
+    }
+
+    pub(super) fn is_following(&self) -> bool {
+        self.is_following
+    }
+
+    /// A message may be delivered again, and a transaction be undone, at any later time.
+    fn is_busy(&self) -> bool {
+        !(self.in_transit.is_empty() && self.messages.is_empty() && self.transactions.is_empty())
+            || self.trees.iter().any(Tree::is_busy)
     }
 
     pub(super) fn observe(&mut self, now: Instant, fact: SpanFact) {
@@ -136,8 +171,8 @@ impl<'a> Tracer<'a> {
                 attempt,
                 to,
             } => self.sent(now, task, call, attempt, to),
-            SpanFact::MessageLost { task } => {
-                if let Some((tree, task)) = self.task(task) {
+            SpanFact::MessageLost { task: slot } => {
+                if let Some((tree, task)) = self.task(slot) {
                     let what = match task.left {
                         None => "the request was lost in the network",
                         Some(_) => "the response was lost in the network",
@@ -146,6 +181,7 @@ impl<'a> Tracer<'a> {
                     if let Some(attempt) = task.attempt {
                         tree.get(attempt).is_lost_in_network = true;
                     }
+                    self.in_transit.insert(slot.index());
                 }
             }
             SpanFact::AnswerReceived { task, outcome } => self.answer_received(now, task, outcome),
@@ -199,8 +235,8 @@ impl<'a> Tracer<'a> {
             None => {
                 let count = &mut self.requests[edge];
                 let number = core::mem::replace(count, *count + 1);
-                self.wanted.get(&(edge as u32, number)).map(|&tree| {
-                    self.trees[tree].keyed(key);
+                self.wanted.get(&(edge as u32, key)).map(|&tree| {
+                    self.trees[tree].numbered(number);
                     let service = self.edges[edge].caller.clone();
                     let instance = None;
                     (tree, None, Actor { service, instance })
@@ -250,7 +286,12 @@ impl<'a> Tracer<'a> {
         attempt: u8,
         to: Option<InstanceRef>,
     ) {
-        let to = to.map(|at| {
+        if self.call(of).is_some() {
+            self.in_transit.insert(slot.index());
+        } else if self.task(slot).is_some() {
+            self.in_transit.remove(&slot.index());
+        }
+        let to = to.filter(|_| self.call(of).is_some()).map(|at| {
             let who = self.who(at);
             format!("{}-{}", who.service, at.instance + 1)
         });
@@ -276,8 +317,8 @@ impl<'a> Tracer<'a> {
         put(&mut self.tasks, slot.index(), task);
     }
 
-    fn answer_received(&mut self, now: Instant, task: TaskId, outcome: Outcome) {
-        let Some((tree, task)) = self.task(task) else {
+    fn answer_received(&mut self, now: Instant, slot: TaskId, outcome: Outcome) {
+        let Some((tree, task)) = self.task(slot) else {
             return;
         };
         let step = task.step.take();
@@ -293,6 +334,7 @@ impl<'a> Tracer<'a> {
             tree.end(now, Some(attempt), Some(outcome.name()));
         }
         let call = task.call;
+        self.in_transit.remove(&slot.index());
         self.attempt_over(call);
     }
 
@@ -325,7 +367,7 @@ impl<'a> Tracer<'a> {
 const STOPPED: &str = "stopped";
 
 /// Assigns a slot; `None`: its owner is not followed.
-pub(super) fn put<T>(slots: &mut Vec<Option<T>>, slot: usize, owner: Option<T>) {
+fn put<T>(slots: &mut Vec<Option<T>>, slot: usize, owner: Option<T>) {
     if owner.is_some() && slots.len() <= slot {
         slots.resize_with(slot + 1, || None);
     }

@@ -14,15 +14,17 @@ impl Tracer<'_> {
         at: InstanceRef,
         cause: Option<JobTrigger>,
     ) {
-        let who = self.who(at);
         if let Some(cause) = cause {
-            let task = self.begin_job(now, who, at, cause);
+            let task = self.begin_job(now, self.who(at), at, cause);
             put(&mut self.tasks, slot.index(), task);
             return;
         }
-        let Some((tree, task)) = self.task(slot) else {
+        if self.task(slot).is_none() {
             return;
-        };
+        }
+        self.in_transit.remove(&slot.index());
+        let who = self.who(at);
+        let (tree, task) = self.task(slot).expect("it is followed");
         let waited = task.step.take();
         tree.end(now, waited, None);
         let Some(attempt) = task.attempt else {
