@@ -1,6 +1,5 @@
 //! A sweep as tables for a paper.
 
-use super::Ranking;
 use super::choice::{in_order, recovered};
 use super::effects::EffectTable;
 use super::names::{Names, factor_words, metric_words};
@@ -28,7 +27,7 @@ pub fn sweep_latex(outline: &Outline, record: &SweepRecord) -> Latex {
         .position(|axis| Some(&axis.path) == design.places[1].as_ref());
     let mut tables = match lines {
         _ if design.is_sampled => {
-            let best = BestCells::of(outline, record, &Ranking::of(outline, record));
+            let best = BestCells::of(outline, record, record.ranking(outline));
             vec![paper.by_metric(
                 &format!("{}, in {}", best.title, outline.name),
                 &best.cells,

@@ -4,7 +4,7 @@
 
 use super::choice::in_order;
 use super::names::heading;
-use super::{Names, Ranking, objectives};
+use super::{Names, objectives};
 use crate::media::document::{Document, Role, Table, WIDE};
 use crate::style::{Style, Tone, verdict_mark};
 use crate::units::column::{ColumnFormat, zero_in_runs};
@@ -51,7 +51,7 @@ pub fn sweep_document(outline: &Outline, record: &SweepRecord) -> Document {
 fn layout(outline: &Outline, record: &SweepRecord, style: &Style) -> Document {
     Document::write(|doc| {
         let cells = plural(record.results.len() as u64, "cell");
-        let (ranking, is_sampled) = (Ranking::of(outline, record), record.design.is_sampled);
+        let (ranking, is_sampled) = (record.ranking(outline), record.design.is_sampled);
         let order = only_if(ranking.is_ranked() && !is_sampled, ", best first");
         let runs = same_runs(record).map(|runs| format!(" of {}", plural(runs as u64, "run")));
         let title = format!(
@@ -60,9 +60,9 @@ fn layout(outline: &Outline, record: &SweepRecord, style: &Style) -> Document {
             runs.unwrap_or_default()
         );
         doc.text(Role::Title, Tone::Plain, 0, &title);
-        super::advice::write(outline, record, &ranking, doc);
+        super::advice::write(outline, record, ranking, doc);
         if is_sampled {
-            super::samples::write(outline, record, &ranking, doc);
+            super::samples::write(outline, record, ranking, doc);
         } else {
             Tables {
                 outline,

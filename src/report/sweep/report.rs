@@ -3,7 +3,7 @@
 
 use super::chart;
 use super::page::warnings;
-use super::{Names, Ranking, advice, by_interest};
+use super::{Names, advice, by_interest};
 use crate::media::document::{Cell, Document, Table};
 use crate::media::html::About;
 use crate::style::verdict_mark;
@@ -17,12 +17,12 @@ const MAX_CHARTS: usize = 12;
 /// The whole report of a sweep.
 pub fn sweep_html(outline: &Outline, record: &SweepRecord, about: &About) -> String {
     let chosen = chosen(record);
-    let (names, ranking) = (Names::of(outline), Ranking::of(outline, record));
+    let (names, ranking) = (Names::of(outline), record.ranking(outline));
     Document::write(|doc| {
         doc.title(&outline.name);
         doc.facts(&facts(outline, record));
         doc.command(&(outline.command() + &record.design.flags));
-        advice::write(outline, record, &ranking, doc);
+        advice::write(outline, record, ranking, doc);
         doc.violations(record.results.iter().map(|result| result.violations).sum());
         doc.warnings(&warnings(outline, record, 20));
         doc.section("figures", "Charts");

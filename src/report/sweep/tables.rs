@@ -31,7 +31,7 @@ pub fn sweep_files(outline: &Outline, record: &SweepRecord) -> Result<Vec<File>,
 
 /// The criteria and the consequences. They name settings and conditions by their values: `PATH=VALUE; PATH=VALUE`.
 fn criteria(outline: &Outline, record: &SweepRecord) -> Result<Vec<File>, Error> {
-    let ranking = super::Ranking::of(outline, record);
+    let ranking = record.ranking(outline);
     let name = |cell: &usize, axes: &[usize]| {
         let (values, axes) = (&outline.cells[*cell].values, axes.iter());
         axes.map(|at| format!("{}={}", outline.axes[*at].path, values[*at]))

@@ -29,7 +29,7 @@ const MAX_NAMED_AXES: usize = 1;
 pub(super) struct Design<'a> {
     pub(super) name: &'a str,
     pub(super) record: &'a SweepRecord,
-    pub(super) ranking: Ranking,
+    pub(super) ranking: &'a Ranking,
     /// The horizontal axis, then that of the lines, then those of the panels.
     pub(super) axes: Vec<Dimension>,
     /// Whether an axis has lines; otherwise the panels begin with the second.
@@ -72,11 +72,8 @@ pub(super) struct Written {
 
 impl<'a> Design<'a> {
     pub(super) fn of(outline: &'a Outline, record: &'a SweepRecord, most: usize) -> Self {
-        let (names, ranking, stated) = (
-            Names::of(outline),
-            Ranking::of(outline, record),
-            &record.design,
-        );
+        let (names, ranking, stated) =
+            (Names::of(outline), record.ranking(outline), &record.design);
         let mut axes: Vec<Dimension> = Vec::new();
         let paths = Vec::from_iter(outline.axes.iter().map(|axis| &*axis.path));
         for (at, name) in words::factors(&paths).into_iter().enumerate() {

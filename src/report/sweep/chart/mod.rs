@@ -11,7 +11,6 @@ mod rows;
 mod scatter;
 pub(super) mod words;
 
-use super::Ranking;
 use super::effects::EffectTable;
 use crate::media::chart::paper::Figure;
 use crate::media::chart::picture::{Body, Picture};
@@ -216,7 +215,7 @@ fn alarm(outline: &Outline, record: &SweepRecord) -> String {
         .count()
     {
         0 => String::new(),
-        missed if Ranking::of(outline, record).has_slos => missing(missed, cells, "cells"),
+        missed if record.ranking(outline).has_slos => missing(missed, cells, "cells"),
         harmed => format!("lasting harm in {harmed} of {cells} cells"),
     }
 }

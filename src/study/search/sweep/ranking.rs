@@ -13,7 +13,7 @@ use itertools::Itertools;
 use std::collections::BTreeMap;
 
 /// The settings of a sweep, best first.
-#[derive(Default)]
+#[derive(Clone, Debug, Default)]
 pub struct SweepRanking {
     /// The positions of the axes with several values that are choices.
     pub choices: Vec<usize>,

@@ -3,10 +3,12 @@
 use super::cell::{CellResult, Figure};
 use super::design::SweepDesign;
 use super::outline::Outline;
+use super::ranking::SweepRanking;
 use crate::measure::metrics::plain_name;
 use crate::measure::objectives::Verdict;
 use crate::record::Estimate;
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::OnceLock;
 
 /// The results of all cells of a sweep.
 #[derive(Clone, Debug)]
@@ -19,6 +21,7 @@ pub struct SweepRecord {
     places: Vec<Vec<Option<usize>>>,
     /// That of the outline.
     pub design: SweepDesign,
+    ranking: OnceLock<SweepRanking>,
 }
 
 impl SweepRecord {
@@ -45,7 +48,13 @@ impl SweepRecord {
             results,
             places,
             design: outline.design.clone(),
+            ranking: OnceLock::new(),
         }
+    }
+
+    /// The ranking of its settings, which all its tables and charts share.
+    pub fn ranking(&self, outline: &Outline) -> &SweepRanking {
+        (self.ranking).get_or_init(|| SweepRanking::of(outline, self))
     }
 
     /// The position of a figure in the result of a cell; `None` if its model does not have it.

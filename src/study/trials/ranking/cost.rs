@@ -2,7 +2,7 @@
 
 use super::UNNOTICED;
 use crate::trials::consequences::Reading;
-use itertools::{Itertools, chain};
+use itertools::Itertools;
 use model::Model;
 use stats::Summary;
 use std::collections::BTreeMap;
@@ -139,9 +139,9 @@ impl Cost {
 
     fn savings(&self, other: &Self) -> Vec<Saving> {
         let none = Resource::default();
-        let paths = chain(self.0.keys(), other.0.keys()).unique();
-        let savings = paths.filter_map(|path| {
-            let [own, theirs] = [self, other].map(|cost| cost.0.get(path).unwrap_or(&none));
+        let pairs = (self.0.iter()).merge_join_by(&other.0, |own, theirs| own.0.cmp(theirs.0));
+        let savings = pairs.filter_map(|pair| {
+            let (own, theirs) = pair.map_any(|it| it.1, |it| it.1).or(&none, &none);
             own.saving(theirs)
         });
         savings.collect()
