@@ -150,7 +150,7 @@ impl Observed {
             it.queue_workloads = measured.queue_workloads.finish();
         }
         let has_windows = pooled.windows.services.iter().all(|it| !it.is_empty());
-        it.exhaustion = (seconds > 0.0 && has_windows)
+        it.exhaustion = (seconds > 0.0 && has_windows && measured.windowed.resources)
             .then(|| Exhaustion::of(parts, &pooled.windows, schedule));
         it.cascade = has_windows
             .then(|| Cascade::of(parts, &pooled.windows, schedule, &it.faults))

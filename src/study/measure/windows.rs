@@ -20,13 +20,16 @@ use std::collections::BTreeMap;
 pub(crate) struct Windowed {
     /// Workloads, edges, breakers and queues.
     pub(crate) requests: bool,
-    /// Services, instances, nodes, pools, bulkheads and limits. The waits at services are summed up only with these.
+    /// Services, whose rows a cascade needs, too.
+    pub(crate) services: bool,
+    /// Instances, nodes, pools, bulkheads and limits. The waits, peaks and exhaustion of services are found only with these.
     pub(crate) resources: bool,
 }
 
 impl Windowed {
     pub(crate) const ALL: Self = Self {
         requests: true,
+        services: true,
         resources: true,
     };
 }
@@ -114,7 +117,7 @@ impl Windows {
             table
         }
         let of_requests = if windowed.requests { windows } else { 0 };
-        let of_resources = if windowed.resources { windows } else { 0 };
+        let of_services = if windowed.services { windows } else { 0 };
         let mut breakers = Vec::new();
         for (edge, has_breaker) in edges.iter().enumerate() {
             if *has_breaker {
@@ -122,9 +125,9 @@ impl Windows {
             }
         }
         Self {
-            covered: Vec::with_capacity(of_requests.max(of_resources)),
+            covered: Vec::with_capacity(of_requests.max(of_services)),
             workloads: table(workloads, of_requests),
-            services: table(services, of_resources),
+            services: table(services, of_services),
             census: BTreeMap::new(),
             nodes: Vec::new(),
             pools: Vec::new(),

@@ -37,6 +37,7 @@ impl<T: Clone + Sync> Bench<'_, T> {
         let mut schedule = Schedule::of(model, fixed_warmup(model));
         schedule.window = following.window.unwrap_or(schedule.window);
         let mut simulator = Simulator::new(model, &self.options, self.progress, schedule.clone());
+        simulator.windowed.services = following.has_resources;
         simulator.windowed.resources = following.has_resources;
         (simulator.is_judged, simulator.is_over) = (false, following.is_over);
         let numbers = effort.first..effort.first + effort.least.min;

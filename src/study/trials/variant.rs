@@ -270,10 +270,12 @@ impl<'a> Variant<'a> {
         if self.is_single {
             simulator.expect_single();
         }
-        if !(simulator.single || self.wanted.has_cascade && has_disturbances(&self.model)) {
+        if !simulator.single {
+            let has_cascade = self.wanted.has_cascade && has_disturbances(&self.model);
             let resources = self.wanted.needs_windows(|| self.metrics());
             simulator.windowed = Windowed {
-                requests: requests || self.has_timeline,
+                requests: requests || self.has_timeline || has_cascade,
+                services: resources || has_cascade,
                 resources,
             };
         }

@@ -17,7 +17,7 @@ use stats::Histogram;
 impl Recorder<'_> {
     /// The end of the current window; never, if nothing is recorded by window.
     pub(super) fn window_end(&self) -> Instant {
-        if self.windowed.requests || self.windowed.resources {
+        if self.windowed.requests || self.windowed.services {
             self.window_start + self.schedule.window
         } else {
             Instant::NEVER
@@ -114,6 +114,9 @@ impl Recorder<'_> {
         if self.windowed.requests {
             self.close_requests(end, counters);
         }
+        if self.windowed.services {
+            self.close_services(end, counters);
+        }
         if self.windowed.resources {
             self.close_resources(end, counters);
         }
@@ -175,7 +178,7 @@ impl Recorder<'_> {
         }
     }
 
-    fn close_resources(&mut self, end: Instant, counters: &Counters) {
+    fn close_services(&mut self, end: Instant, counters: &Counters) {
         for (s, service) in counters.services.iter().enumerate() {
             let mut totals = ServiceTotals::of(service, end);
             if let Some(starts) = &self.before_end {
@@ -185,6 +188,9 @@ impl Recorder<'_> {
             self.windows.services[s].push(totals.since(mark));
             *mark = totals;
         }
+    }
+
+    fn close_resources(&mut self, end: Instant, counters: &Counters) {
         for (service, own) in &counters.census {
             self.windows
                 .census

@@ -131,6 +131,7 @@ pub(crate) struct Recorder<'a> {
 pub(crate) struct Measured {
     pub(crate) observed: Observed,
     pub(crate) pooled: Pooled,
+    pub(crate) windowed: Windowed,
     pub(crate) edges: Vec<CallCounts>,
     /// By edge.
     pub(crate) bulkheads: Vec<BulkheadCounts>,
@@ -344,6 +345,7 @@ impl<'a> Recorder<'a> {
             transients.push(growth.transient(end.since(warmup_end)));
         }
         let mut measured = Measured {
+            windowed: self.windowed,
             growth,
             fates: Vec::new(),
             services: self.finish_services(end, counters),
@@ -436,6 +438,11 @@ impl<'a> Recorder<'a> {
                 }
                 Times::of(&waits)
             });
+            let rows = if self.windowed.resources {
+                &self.windows.services[s][..]
+            } else {
+                &[]
+            };
             let extremes = Extremes {
                 queue: if self.warm { service.queue.max() } else { 0 },
                 held: service.held.max(),
@@ -447,11 +454,9 @@ impl<'a> Recorder<'a> {
                 wait: wait.flatten(),
                 most_memory: service.most_memory,
                 busiest: self.sizes.get(s).and_then(|size| {
-                    busiest(&self.windows.services[s], first, |row| {
-                        (row.serving, size.capacity_of_up(row))
-                    })
+                    busiest(rows, first, |row| (row.serving, size.capacity_of_up(row)))
                 }),
-                peak_arrivals: busiest(&self.windows.services[s], first, |row| {
+                peak_arrivals: busiest(rows, first, |row| {
                     (
                         u128::from(row.arrived) * 1_000_000_000,
                         window.as_nanos().into(),
