@@ -9,7 +9,7 @@ scenarios:
   breaker:
     set:
       policies.to-radar: [{retry: {preset: haproxy, attempts: 100, once_per_instance: true}}, {timeout: 1s}]
-      services.radar.outlier_ejection: {preset: nginx, consecutive: 3, base_ejection_time: 5s, failure_on: [unavailable, timeout, error]}
+      services.radar.outlier_ejection: {preset: nginx, consecutive: 3, base_ejection_time: 5s}
   bulkhead:
     set:
       policies.to-radar: [{retry: {preset: nginx, retry_on: [unavailable, error]}}, {bulkhead: {max_concurrent: 4, scope: instance}}, {timeout: 60s}]

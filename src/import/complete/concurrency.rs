@@ -288,14 +288,14 @@ fn add_threading(service: &mut Service) {
 
 /// Calm recordings do not show what becomes of a request whose caller has left, but it decides whether retries make a storm.
 fn add_abandoned(service: &mut Service) {
-    let is_application = !service.keeps_data() && !service.is_broker && service.routes.is_empty();
-    if !is_application || service.is_third_party {
+    if service.keeps_data() || service.is_broker || service.is_third_party {
         return;
     }
     // Go's `net/http` cancels the context of the request, and hyper drops its future. Other servers let the handler go on.
     let language = service.runtime.language.as_deref();
     let (values, why) = match language.filter(|it| matches!(*it, "go" | "rust")) {
         Some(language) => (["cancel", "serve"], format!("usual with {language}")),
+        None if !service.routes.is_empty() => (["cancel", "serve"], "usual for a proxy".to_owned()),
         None => (["serve", "cancel"], "no file shows it".to_owned()),
     };
     let text = guess::one_of(values[0], values[1], SEE_ABANDONED);

@@ -46,6 +46,8 @@ pub(crate) struct Route {
     pub(crate) settings: CallSettings,
     /// The retry layer of requests that must not be sent twice, where it differs.
     pub(crate) retry_of_writes: Option<Sourced<String>>,
+    /// The `outlier_ejection` of a service that gets only such requests, where it differs.
+    pub(crate) ejection_of_writes: Option<Sourced<String>>,
 }
 
 impl Route {
@@ -54,6 +56,7 @@ impl Route {
             paths,
             settings,
             retry_of_writes: None,
+            ejection_of_writes: None,
         }
     }
 
@@ -70,16 +73,21 @@ impl Route {
     pub(crate) fn settings_for(&self, endpoint: &str, traced: Option<&str>) -> CallSettings {
         let mut settings = self.settings.clone();
         settings.endpoint = Some(endpoint.to_owned());
-        let method = traced.and_then(|traced| traced.split(' ').next());
-        let method = method.unwrap_or_default().to_ascii_uppercase();
         if let Some(retry) = &self.retry_of_writes
-            && matches!(&*method, "POST" | "PATCH" | "LOCK")
+            && is_write(traced)
         {
             settings.layers.retain(|(slot, _)| *slot != Slot::Retry);
             settings.layers.push((Slot::Retry, retry.clone()));
         }
         settings
     }
+}
+
+/// Whether a proxy takes care not to send a request with this method and path twice.
+pub(crate) fn is_write(traced: Option<&str>) -> bool {
+    let method = traced.and_then(|traced| traced.split(' ').next());
+    let method = method.unwrap_or_default().to_ascii_uppercase();
+    matches!(&*method, "POST" | "PATCH" | "LOCK")
 }
 
 /// Each request of a caller goes to one of several services.

@@ -221,6 +221,7 @@ fn apply_routes(proxy: &str, system: &mut System) {
             unknown::endpoints_of_routes(&routes, widest, system);
             continue;
         }
+        let mut ejections = Vec::new();
         for Endpoint { name, route, .. } in system.service(to).endpoints.clone() {
             let found = route.as_ref().and_then(|one| routes::taking(&routes, one));
             let taken = found.unwrap_or(widest);
@@ -235,8 +236,30 @@ fn apply_routes(proxy: &str, system: &mut System) {
             }
             let settings = taken.settings_for(&name, route.as_deref());
             system.settings.push(settings);
+            let is_write = routes::is_write(route.as_deref());
+            ejections.push(taken.ejection_of_writes.as_ref().filter(|_| is_write));
         }
+        apply_ejection_of_writes(proxy, to, &ejections, system);
     }
+}
+
+/// Each endpoint of the service has an `outlier_ejection` if it needs another one than that of the service.
+fn apply_ejection_of_writes(
+    proxy: &str,
+    service: &str,
+    ejections: &[Option<&Sourced<String>>],
+    system: &mut System,
+) {
+    let Some(Sourced { value, origin }) = ejections.iter().copied().flatten().next() else {
+        return;
+    };
+    if ejections.iter().all(Option::is_some) {
+        return system.set(service, "outlier_ejection", value, origin.clone());
+    }
+    let text = format!(
+        "{proxy} does not count the failed response to a POST against an instance, but the model counts those of all endpoints"
+    );
+    system.doubt(service, text);
 }
 
 /// Says what became of a proxy that no trace shows.

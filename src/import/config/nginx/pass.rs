@@ -112,11 +112,27 @@ impl<'a> Pass<'a> {
         let retried = self.retries(&upstream, timeout, &mut route, system);
         // A name in a variable is looked up for each request, which forgets the failures before it.
         if block.is_some() || !self.directive.word(1).contains('$') {
-            // An answer counts against a server only where it is retried.
+            // An answer counts against a server only where it is retried, which that of a POST usually is not.
             let kinds = outcome_list(["unavailable", "timeout"].into_iter().chain(retried));
-            upstream.eject(kinds.filter(|kinds| kinds != USUAL), system);
+            let kinds = kinds.filter(|kinds| kinds != USUAL);
+            if kinds.is_some() && route.retry_of_writes.is_some() {
+                route.ejection_of_writes = upstream.ejection(None);
+            }
+            upstream.eject(kinds, system);
         }
+        self.set_abandoned(proxy, system);
         Some(route)
+    }
+
+    /// nginx closes its request when the client leaves, unless a route says otherwise.
+    fn set_abandoned(&self, proxy: &str, system: &mut System) {
+        let stated = self.scope.get(&self.name("ignore_client_abort"));
+        let service = system.service(proxy);
+        match stated.filter(|directive| directive.word(1) == "on") {
+            Some(directive) => service.set("abandoned", "serve", directive.origin()),
+            None if service.get("abandoned").is_some() => {}
+            None => service.set("abandoned", "cancel", by_default()),
+        }
     }
 
     fn name(&self, setting: &str) -> String {

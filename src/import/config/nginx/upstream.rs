@@ -112,12 +112,21 @@ impl<'a> Upstream<'a> {
         }
     }
 
-    /// Sets when a server is left out: after failures of these kinds, if they are more than usual. The only server
-    /// never is.
+    /// Gives its service that [`ejection`](Self::ejection). The routes to an upstream share its failures.
     pub(super) fn eject(&self, kinds: Option<String>, system: &mut System) {
+        let service = system.service(&self.group.service);
+        if (kinds.is_some() || service.get("outlier_ejection").is_none())
+            && let Some(Sourced { value, origin }) = self.ejection(kinds)
+        {
+            service.set("outlier_ejection", value, origin);
+        }
+    }
+
+    /// When a server is left out: after failures of these kinds, if they are more than usual. The only server never is.
+    pub(super) fn ejection(&self, kinds: Option<String>) -> Option<Sourced<String>> {
         let Failures(fails, time) = self.failures.clone();
         if self.group.servers.len() < 2 || fails == Some(0) || time.as_deref() == Some("0s") {
-            return;
+            return None;
         }
         let is_usual = self.failures == Failures::default() && kinds.is_none();
         let origin = if is_usual {
@@ -125,15 +134,11 @@ impl<'a> Upstream<'a> {
         } else {
             self.group.node.origin()
         };
-        let service = system.service(&self.group.service);
-        // The routes to an upstream share its failures.
-        if kinds.is_some() || service.get("outlier_ejection").is_none() {
-            let keys = FlowMap::new("preset", "nginx").with_some("consecutive", fails);
-            let keys = keys
-                .with_ejection_times(time, None)
-                .with_some("failure_on", kinds);
-            service.set("outlier_ejection", keys, origin);
-        }
+        let keys = FlowMap::new("preset", "nginx")
+            .with_some("consecutive", fails)
+            .with_ejection_times(time, None)
+            .with_some("failure_on", kinds);
+        Some(Sourced::new(keys.to_string(), origin))
     }
 }
 

@@ -70,6 +70,42 @@ fn users_enter_through_the_proxy_and_take_the_route_of_their_path() {
     }
 }
 
+/// `ngx_http_upstream_test_next` of nginx 1.22 counts an answer only if it goes on to the next server.
+#[test]
+fn the_failed_answer_to_a_post_counts_against_a_server_only_if_it_is_retried() {
+    let counts = |operations: &[&str], conditions: &str| {
+        let requests = Vec::from_iter(operations.iter().map(|operation| ("app", *operation, None)));
+        let next = format!("listen 80; proxy_next_upstream error timeout http_500 {conditions};");
+        let nginx = NGINX.replace("listen 80;", &next);
+        let (model, notes) = imported(&[("t.json", &traces(&requests)), ("nginx.conf", &nginx)]);
+        let counts_errors = model.contains("failure_on: [unavailable, timeout, error]");
+        (counts_errors, notes.contains("response to a POST"))
+    };
+    assert_eq!(counts(&["POST /orders"], ""), (false, false));
+    assert_eq!(counts(&["POST /orders"], "non_idempotent"), (true, false));
+    assert_eq!(counts(&["GET /home"], ""), (true, false));
+    assert_eq!(counts(&["GET /home", "POST /orders"], ""), (true, true));
+}
+
+#[test]
+fn a_proxy_drops_the_request_of_a_client_that_has_left() {
+    let traces = traces(&[("app", "GET /home", None)]);
+    let model = |name, text: &str| imported(&[("t.json", &traces), (name, text)]).0;
+    has(
+        &model("nginx.conf", NGINX),
+        &["abandoned: cancel  # default: nginx"],
+    );
+    let ignoring = NGINX.replace("listen 80;", "listen 80; proxy_ignore_client_abort on;");
+    has(
+        &model("nginx.conf", &ignoring),
+        &["abandoned: serve  # declared"],
+    );
+    has(
+        &model("envoy.yaml", ENVOY),
+        &["abandoned: {assumed: cancel, or: [serve]"],
+    );
+}
+
 #[test]
 fn users_enter_through_any_kind_of_proxy() {
     let traces = traces(&[("app", "GET /home", None)]);

@@ -1,6 +1,8 @@
 //! The program's answers against what real servers and applications did.
 
 mod clients;
+mod pairs;
+mod podinfo;
 mod prediction;
 mod proxies;
 mod quickpizza;

@@ -1,8 +1,8 @@
 //! An import of Grafana's QuickPizza against the failures that five settings really had (`benches/prediction/quickpizza`).
 
-use crate::support::{files_below, folder, stormglass, table};
-use itertools::{Itertools, iproduct};
-use serde_json::Value;
+use super::pairs::Pairs;
+use crate::support::{files_below, folder, stormglass};
+use itertools::Itertools;
 use std::collections::BTreeMap;
 use std::path::Path;
 
@@ -10,9 +10,6 @@ const SETTINGS: [&str; 5] = ["shipped", "eager", "short", "backoff", "long"];
 const SCENARIOS: [&str; 7] = [
     "calm", "errors", "tail", "slow_db", "pause", "crash", "surge",
 ];
-/// In points of failures: the least difference that counts in the measurement, and in the model.
-const MIN_REAL_GAP: f64 = 2.0;
-const MIN_MODEL_GAP: f64 = 0.5;
 
 type Files = BTreeMap<String, Vec<u8>>;
 
@@ -53,24 +50,6 @@ fn with_experiment(model: &str, experiment: &str) -> String {
     format!("{}\n{experiment}", lines.format("\n"))
 }
 
-/// Whether a setting failed less than another in each repeat, and on average by two points and two binomial standard errors.
-fn is_better(runs: &[Value], scenario: &str, pair: [&str; 2]) -> bool {
-    let [own, other] = pair.map(|setting| {
-        let own = runs
-            .iter()
-            .filter(|it| it["scenario"] == scenario && it["setting"] == setting);
-        let repeats = own.sorted_by_key(|it| it["repeat"].as_u64());
-        Vec::from_iter(repeats.map(|it| ["fails", "requests"].map(|key| it[key].as_f64().unwrap())))
-    });
-    let mean = |all: &[[f64; 2]]| all.iter().map(|it| it[0]).sum::<f64>() / all.len() as f64;
-    let variance = |all: &[[f64; 2]]| {
-        mean(all) * (100.0 - mean(all)) / all.iter().map(|it| it[1]).sum::<f64>()
-    };
-    let error = (variance(&own) + variance(&other)).sqrt();
-    own.iter().zip(&other).all(|(own, other)| own[0] < other[0])
-        && mean(&other) - mean(&own) >= MIN_REAL_GAP.max(2.0 * error)
-}
-
 #[test]
 fn the_plain_import_orders_the_settings_as_they_were_measured() {
     let from = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../benches/prediction/quickpizza");
@@ -91,27 +70,8 @@ fn the_plain_import_orders_the_settings_as_they_were_measured() {
         0,
     );
 
-    let mut rows = table(&dir, "out/scenarios.csv");
-    rows.retain(|row| row["metric"].ends_with(".availability"));
-    let fails = |scenario: &str, setting: &str| {
-        let scenario = scenario.replace("calm", "no fault");
-        let row = rows
-            .iter()
-            .find(|it| it["scenario"] == scenario && it["setting"] == setting);
-        100.0 * (1.0 - row.unwrap()["mean"].parse::<f64>().unwrap())
-    };
-    let measured: Value = serde_json::from_slice(&files["measured.json"]).unwrap();
-    let runs = measured["runs"].as_array().unwrap();
-    let pairs = iproduct!(SCENARIOS, SETTINGS, SETTINGS);
-    let pairs = pairs.filter(|(scenario, own, other)| is_better(runs, scenario, [own, other]));
-    let (right, wrong): (Vec<_>, Vec<_>) = pairs.partition(|(scenario, own, other)| {
-        fails(scenario, other) - fails(scenario, own) >= MIN_MODEL_GAP
-    });
-    assert_eq!(right.len() + wrong.len(), 37);
-    assert!(right.len() >= 35, "{wrong:?}");
-    let mut first = rows
-        .iter()
-        .filter(|it| it["rank"] == "1")
-        .map(|it| &it["setting"]);
-    assert!(first.any(|it| it == "eager"), "{rows:?}");
+    let pairs = Pairs::of(&dir, &files["measured.json"]);
+    assert_eq!(pairs.right.len() + pairs.wrong.len(), 37);
+    assert!(pairs.right.len() >= 35, "{pairs:?}");
+    assert!(pairs.first.contains(&"eager".to_owned()), "{pairs:?}");
 }
