@@ -158,7 +158,7 @@ impl CompareRequest {
         let complete = |row: usize, comparison: &mut Comparison| {
             let cells = &planned.cells[row];
             let found = ranges(&assumed[row], self.as_assumed, progress, || {
-                of_comparison(&assumed[row], comparison, progress)
+                of_comparison(&assumed[row], comparison, assumed.len(), progress)
             });
             comparison.set_assumptions(found);
             comparison.warnings.splice(
@@ -176,13 +176,14 @@ impl CompareRequest {
         if !planned.decision.has_baseline {
             consequences.forget_baseline();
         }
+        let (other_choices, are_all_tried) = if self.as_assumed {
+            (Vec::new(), true)
+        } else {
+            other_choices(&table, (&planned.rows, &assumed), &planned.plan, progress)
+        };
         let context = DecisionContext {
-            other_choices: other_choices(
-                &table,
-                (&planned.rows, &assumed),
-                &planned.plan,
-                progress,
-            ),
+            other_choices,
+            has_untried_values: !are_all_tried,
             ..planned.context.clone()
         };
         let comparison = table.scenarios[0].comparison.clone();

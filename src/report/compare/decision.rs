@@ -106,8 +106,14 @@ impl Answered {
             let sets = other.sets.iter().map(|set| format!("`{set}`")).join(", ");
             format!("With {sets}, `{}` ranks first.", other.first)
         });
-        if others.len() > 0 {
-            verdict = format!("The choice depends on assumed values. As assumed: {verdict}");
+        let caveat = if others.len() > 0 {
+            Some("The choice depends on assumed values.")
+        } else {
+            (self.context.has_untried_values)
+                .then_some("The choice may depend on assumed values that were not tried.")
+        };
+        if let Some(caveat) = caveat {
+            verdict = format!("{caveat} As assumed: {verdict}");
             tone = if tone == Tone::Bad {
                 tone
             } else {

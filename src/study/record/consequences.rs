@@ -193,10 +193,19 @@ impl Consequence {
             || self.subject == Subject::Harm && own.value == Some(0.0) && other.value > Some(0.0)
     }
 
+    /// Whether a setting is clearly better than the first, with the target of an SLO between them. Their verdicts may be unclear.
+    fn is_better_across_target(&self, at: usize) -> bool {
+        let side = |at: usize| self.cells[at].value?.partial_cmp(&self.target?);
+        self.subject == Subject::Slo
+            && side(0).is_some()
+            && side(at) != side(0)
+            && self.is_better(at)
+    }
+
     /// Whether the setting at this position keeps the first from being advised.
     fn has_objection(&self, at: usize) -> bool {
         let is_allowed = self.cells[0].verdict == Some(Verdict::Met);
-        self.avoids_miss([at, 0]) && !is_allowed
+        (self.avoids_miss([at, 0]) || self.is_better_across_target(at)) && !is_allowed
             || self.subject == Subject::Named && self.is_better(at)
     }
 }

@@ -30,7 +30,7 @@ pub struct OpenQuestion {
 }
 
 /// What the model lacks comes first, as no range covers its effect. Then follow the assumptions that move the capacity
-/// most, and then what is merely uncertain.
+/// most, then those that only matter in an incident, and then what is merely uncertain.
 pub(super) fn all(
     asked: Vec<import::Question>,
     gaps: &[Gap],
@@ -63,14 +63,18 @@ pub(super) fn all(
         .iter()
         .filter(|gap| gap.kind != GapKind::Capacity || effects.is_empty());
     let possible = |load: f64| range.map_or(load, |range| load.max(range.low).min(range.high));
+    // They leave the capacity as it is, but decide whether timeouts and retries help. The busiest services come first.
+    let of_incidents = effects.iter().map(|(assumption, _)| *assumption);
+    let of_incidents = of_incidents.filter(|it| is_about_incidents(it));
+    let of_incidents = Vec::from_iter(of_incidents.filter_map(|it| of_assumption(it, None)));
     let mut effects = Vec::from_iter(
         effects
             .iter()
             .map(|(assumption, loads)| (*assumption, loads.map(possible))),
     );
-    effects.retain(|(_, [low, high])| *high >= MIN_RANGE * low);
+    effects.retain(|(it, [low, high])| *high >= MIN_RANGE * low && !is_about_incidents(it));
     effects.sort_by(|(_, a), (_, b)| (b[1] / b[0]).total_cmp(&(a[1] / a[0])));
-    let assumed = effects.iter().filter_map(of_assumption);
+    let assumed = (effects.iter()).filter_map(|(it, range)| of_assumption(it, Some(*range)));
     (serious.iter().map(of_gap))
         .chain(
             asked
@@ -78,12 +82,21 @@ pub(super) fn all(
                 .map(|question| plain(question.text, question.how)),
         )
         .chain(assumed)
+        .chain(of_incidents)
         .chain(uncertain.map(of_gap))
         .collect()
 }
 
+fn is_about_incidents(assumption: &Assumption) -> bool {
+    let path = Vec::from_iter(assumption.first_path().split('.'));
+    matches!(
+        *path,
+        ["services", _, "abandoned" | "liveness"]
+    )
+}
+
 /// `None` for the drift of a processor's speed, which nobody can look up.
-fn of_assumption((assumption, range): &(&Assumption, [f64; 2])) -> Option<OpenQuestion> {
+fn of_assumption(assumption: &Assumption, capacity: Option<[f64; 2]>) -> Option<OpenQuestion> {
     let path = assumption.first_path();
     let text = match *Vec::from_iter(path.split('.')) {
         ["run", "work"] => return None,
@@ -105,6 +118,9 @@ fn of_assumption((assumption, range): &(&Assumption, [f64; 2])) -> Option<OpenQu
         ["services", service, "abandoned"] => {
             format!("Does {service} stop a request whose caller has left?")
         }
+        ["services", service, "liveness"] => {
+            format!("Does the liveness probe of {service} fail when it is overloaded?")
+        }
         ["services", service, "threading"] => {
             format!("Does {service} block a thread while it waits?")
         }
@@ -125,7 +141,7 @@ fn of_assumption((assumption, range): &(&Assumption, [f64; 2])) -> Option<OpenQu
         text,
         how,
         path: Some(path.to_owned()),
-        capacity: Some(*range),
+        capacity,
     })
 }
 

@@ -170,6 +170,25 @@ fn the_choice_depends_on_a_value_only_if_that_puts_another_setting_first() {
     assert_eq!(others("100", " --as-assumed"), Value::Null);
 }
 
+/// The load needs six workers. With one at each instance, both settings fail all requests, and from seven on, neither fails any.
+#[test]
+fn the_choice_may_depend_on_a_value_in_the_middle_of_its_range() {
+    let model = "
+run: {duration: 20s, warmup: 2s}
+slo: {availability: 99%}
+policies: {user: [timeout: 1s]}
+services:
+  db: {workers: {assumed: 64, between: [1, 64]}, endpoints: {get: [compute: 20ms]}}
+workloads: {users: {target: db.get, policy: user, arrivals: {poisson: {rate: 300/s}}}}
+";
+    let dir = folder(&[("shop.yaml", model)]);
+    let result = json(&dir, "compare shop.yaml --with services.db.instances=2");
+    let other = &result["context"]["other_choices"][0];
+    let workers = other["sets"][0].as_str().unwrap();
+    let workers: u32 = workers.rsplit('=').next().unwrap().parse().unwrap();
+    assert!((3..=6).contains(&workers), "{other}");
+}
+
 /// Each worker that blocks serves 5 requests a second.
 #[test]
 fn the_capacity_has_a_range() {

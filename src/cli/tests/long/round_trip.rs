@@ -44,7 +44,9 @@ fn an_import_chooses_rightly_or_says_what_that_depends_on() {
     for (pass, choices) in [("as imported", &plain), ("with answers", &answered)] {
         let [right, depends, wrong] = [Grade::Right, Grade::Depends, Grade::Wrong]
             .map(|grade| choices.iter().filter(|it| it.grade == grade).count());
-        println!("{pass}: {right} right, {depends} depend, {wrong} wrong");
+        let is_silent = |it: &&Choice| it.grade == Grade::Wrong && !it.names_a_value;
+        let silent = choices.iter().filter(is_silent).count();
+        println!("{pass}: {right} right, {depends} depend, {wrong} wrong, {silent} of them silent");
     }
     println!("worse through true answers: {} {worse:?}", worse.len());
     let depending = answered.iter().filter(|it| it.names_a_value).count();
@@ -120,7 +122,12 @@ impl Choice {
         } else {
             Grade::Wrong
         };
-        let words = format!("`{}` {grade:?}", first_option(&compared));
+        let others = items(&compared["context"]["other_choices"]).map(|it| &it["sets"]);
+        let words = format!(
+            "`{}` {grade:?} {}",
+            first_option(&compared),
+            others.format(" ")
+        );
         Self {
             grade,
             names_a_value: !named.is_empty(),

@@ -25,6 +25,7 @@ pub(crate) use figure::{Claim, Figure};
 pub(crate) use settings::{Asked, Probe};
 pub use settings::{of_run, ranked};
 pub(crate) use tried::{Measured, Point, Reading, WORK};
+pub(crate) use turns::threshold;
 
 use crate::trials::progress::Progress;
 use model::{Alternatives, Assumption, Loaded, Model, Set, Template};

@@ -74,7 +74,7 @@ pub fn of_run(assumed: &Assumed<'_>, record: &RunRecord, progress: &Progress) ->
             asked.objective(0, None, objective, judged.value, judged.met);
         }
     }
-    asked.answer(record.events, record.replications, progress)
+    asked.answer(record.events, record.replications, WORK, progress)
 }
 
 /// The assumptions of a model, ranked by how much they change the figures of its workloads at this multiple of its load,
@@ -90,7 +90,7 @@ pub fn ranked(assumed: &Assumed<'_>, load: f64, progress: &Progress) -> Option<R
     let variant = bench.test_as_is(model, Effort::ONCE).ok()?.variant;
     let mut asked = Asked::new(&assumed, None, vec![variant.warmup().as_secs_f64()]);
     asked.workloads(&variant.model, |_| None);
-    asked.answer(variant.events(), 1, progress)
+    asked.answer(variant.events(), 1, WORK, progress)
 }
 
 impl<'a> Asked<'a> {
@@ -141,11 +141,12 @@ impl<'a> Asked<'a> {
             .push(Claim::at_least(figure, 0.0, holds, ["met", "missed"]));
     }
 
-    /// The result took these events for these replications.
+    /// The result took these events for these replications. The search may take at least `min_work`.
     pub(crate) fn answer(
         self,
         events: u64,
         replications: u32,
+        min_work: u64,
         progress: &Progress,
     ) -> Option<Ranges> {
         let assumptions = distinct(self.models);
@@ -153,7 +154,7 @@ impl<'a> Asked<'a> {
             return None;
         }
         progress.begin_open_part("trying other values than the assumed ones");
-        let work = WORK.max(events.saturating_mul(TIMES));
+        let work = min_work.max(events.saturating_mul(TIMES));
         let once = (events / u64::from(replications.max(1))).max(1);
         let replications = (work / once / USUAL).clamp(1, MAX_REPLICATIONS) as u32;
         // A second replication tells chance from change, which is worth more than further models.

@@ -72,7 +72,7 @@ fn narrowed(claim: &Claim, point: &Point, tried: &mut Tried<'_>) -> Threshold {
 
 /// Narrows the way from an assumed value to an `end` at which an answer is another. An alternative has no such way. `turns`
 /// gives `None` for a value that cannot be tried, such as 1.5 workers, which ends the search.
-pub(super) fn threshold(
+pub(crate) fn threshold(
     assumption: &Assumption,
     end: &str,
     mut turns: impl FnMut(&str) -> Option<bool>,

@@ -3,17 +3,18 @@
 use super::{Comparison, Difference, Verdict};
 use crate::measure::objectives::compliance::holds;
 use crate::record::Verdict::Unclear;
-use crate::search::assumptions::{Asked, Assumed, Claim, Figure, Probe, Ranges};
+use crate::search::assumptions::{Asked, Assumed, Claim, Figure, Probe, Ranges, WORK};
 use crate::trials::progress::Progress;
 
 /// A difference no longer counts below this share of itself.
 const GONE: f64 = 0.1;
 
 /// What the differences and verdicts of a comparison owe to the assumptions of its settings; `None` if they have none.
-/// An assumption that several settings share has the same value in all of them.
+/// An assumption that several settings share has the same value in all of them. The `scenarios` of a table share the work.
 pub fn of_comparison(
     settings: &[Assumed<'_>],
     record: &Comparison,
+    scenarios: usize,
     progress: &Progress,
 ) -> Option<Ranges> {
     let warmups = record.settings.iter().map(|setting| setting.warmup_s);
@@ -33,7 +34,12 @@ pub fn of_comparison(
         }
     }
     let events = record.settings.iter().map(|setting| setting.events).sum();
-    asked.answer(events, record.replications, progress)
+    asked.answer(
+        events,
+        record.replications,
+        WORK / scenarios as u64,
+        progress,
+    )
 }
 
 impl Asked<'_> {

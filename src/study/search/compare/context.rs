@@ -31,6 +31,9 @@ pub struct DecisionContext {
     /// Other values than the assumed ones, with which another setting is clearly first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub other_choices: Vec<OtherChoice>,
+    /// Whether the search for such values has ended early, at a stop or at its limit of work.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_untried_values: bool,
     /// The command that repeats the comparison; null if no command can.
     pub command: Option<String>,
 }
