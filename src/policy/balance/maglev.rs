@@ -139,7 +139,7 @@ mod tests {
 
     fn table(instances: u32, size: u32, usable: Usable<'_>) -> Vec<u32> {
         let mut maglev = Maglev::new(instances, u64::MAX, size);
-        maglev.populate(usable);
+        maglev.populate(usable.split().0);
         maglev.table
     }
 

@@ -30,7 +30,8 @@ pub struct OpenQuestion {
 }
 
 /// What the model lacks comes first, as no range covers its effect. Then follow the assumptions that move the capacity
-/// most, then those that only matter in an incident, and then what is merely uncertain.
+/// most, then those that only matter in an incident, and then what is merely uncertain. In the round trip of
+/// CONTRIBUTING.md, those of incidents turn a choice about as often as the others, so one of them is among the first three.
 pub(super) fn all(
     asked: Vec<import::Question>,
     gaps: &[Gap],
@@ -75,6 +76,10 @@ pub(super) fn all(
     effects.retain(|(it, [low, high])| *high >= MIN_RANGE * low && !is_about_incidents(it));
     effects.sort_by(|(_, a), (_, b)| (b[1] / b[0]).total_cmp(&(a[1] / a[0])));
     let assumed = (effects.iter()).filter_map(|(it, range)| of_assumption(it, Some(*range)));
+    let (mut assumed, mut of_incidents) = (Vec::from_iter(assumed), of_incidents.into_iter());
+    if let Some(first) = of_incidents.next() {
+        assumed.insert(assumed.len().min(SHOWN - 1), first);
+    }
     (serious.iter().map(of_gap))
         .chain(
             asked
@@ -89,10 +94,7 @@ pub(super) fn all(
 
 fn is_about_incidents(assumption: &Assumption) -> bool {
     let path = Vec::from_iter(assumption.first_path().split('.'));
-    matches!(
-        *path,
-        ["services", _, "abandoned" | "liveness"]
-    )
+    matches!(*path, ["services", _, "abandoned" | "liveness"])
 }
 
 /// `None` for the drift of a processor's speed, which nobody can look up.

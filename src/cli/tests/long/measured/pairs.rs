@@ -34,7 +34,10 @@ impl Pairs {
         let fails = BTreeMap::from_iter(rows.iter().map(|row| {
             let scenario = row["scenario"].replace("no fault", "calm");
             let available: f64 = row["mean"].parse().unwrap();
-            ((scenario, row["setting"].clone()), 100.0 * (1.0 - available))
+            (
+                (scenario, row["setting"].clone()),
+                100.0 * (1.0 - available),
+            )
         }));
         let measured: Value = serde_json::from_slice(measured).unwrap();
         let runs = measured["runs"].as_array().unwrap();
