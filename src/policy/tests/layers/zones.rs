@@ -116,10 +116,7 @@ fn without_need_or_knowledge_nothing_is_preferred() {
     let config = aware(BalancerConfig::RoundRobin);
     let even = |instances: &[u16], callers: &[u32], usable| {
         let counts = load(&config, instances, callers, 0, usable, 1_200);
-        let among = match usable {
-            Usable::All => instances.len(),
-            Usable::Some(list) => list.len(),
-        } as u32;
+        let among = Usable::len(usable, instances.len() as u32);
         counts.iter().filter(|&&n| n == 1_200 / among).count() == among as usize
     };
     let six = spread(&[4, 2]);

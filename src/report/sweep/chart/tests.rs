@@ -285,6 +285,7 @@ fn without_an_slo_no_cell_misses_one() {
             .objective
             .objective = "growth".into();
     }
+    let record = SweepRecord::new(&outline, record.results);
     assert_eq!(
         super::alarm(&outline, &record),
         "lasting harm in 3 of 6 cells"
