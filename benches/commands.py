@@ -18,6 +18,7 @@ from pathlib import Path
 SIMULATING = re.compile(r"stormglass_(cluster|engine|policy|protocol|clock)|libm|rand")
 SAMPLES_PER_SECOND = "499"
 FAULT = ["--scenario", "busiest slow"]
+TRIGGER = "{at: 10s, for: 5s, slow: {service: gateway, factor: 20}}"
 OTHER = ["--with", "services.gateway.instances=3"]
 KNOBS = """model: model.yaml
 set: {run.duration: 2s, run.warmup: 0s}
@@ -34,7 +35,7 @@ COMMANDS = {
     "tune": ["tune", "knobs.yaml", "--minimize", "users.latency.p99"],
     "size": ["size", "model.yaml", "--load", "2x"],
     "capacity": ["capacity", "model.yaml"],
-    "stability": ["stability", "model.yaml", *FAULT],
+    "stability": ["stability", "model.yaml", "--set", f"faults=[{TRIGGER}]"],
     "weakest": ["weakest", "model.yaml"],
     "review": ["review", "model.yaml"],
 }
@@ -50,16 +51,14 @@ def cpu_seconds(command: list[str], folder: Path) -> float | None:
     return usage.ru_utime + usage.ru_stime if child.returncode in (0, 3) else None
 
 
-def profiled(command: list[str], folder: Path) -> tuple[float | None, float]:
-    """The CPU time of a command by its samples, and the share of it that is simulation."""
+def simulated_share(command: list[str], folder: Path) -> float:
+    """From a run of its own, because sampling slows a command down."""
     record = ["perf", "record", "-q", "-e", "cpu-clock", "-F", SAMPLES_PER_SECOND, "-o", "samples"]
-    if cpu_seconds([*record, *command], folder) is None:
-        return None, 0.0
+    cpu_seconds([*record, *command], folder)
     script = ["perf", "script", "-i", "samples", "-F", "ip,sym"]
     samples = subprocess.check_output(script, cwd=folder, text=True).splitlines()
     own = [sample for sample in samples if "stormglass_study" not in sample]
-    simulating = sum(SIMULATING.search(sample) is not None for sample in own)
-    return len(samples) / int(SAMPLES_PER_SECOND), simulating / max(len(samples), 1)
+    return sum(SIMULATING.search(sample) is not None for sample in own) / max(len(samples), 1)
 
 
 def written(seconds: float | None) -> str:
@@ -82,7 +81,8 @@ def main() -> None:
             subprocess.run(new, check=True, capture_output=True)
             (folder / "knobs.yaml").write_text(KNOBS)
             for name in args.only:
-                seconds, share = profiled([args.program, *COMMANDS[name]], folder)
+                command = [args.program, *COMMANDS[name]]
+                seconds, share = cpu_seconds(command, folder), simulated_share(command, folder)
                 other = args.beside and written(cpu_seconds([args.beside, *COMMANDS[name]], folder))
                 cells = [f"`{name}`", services, written(seconds), f"{100 * share:.0f} %", other]
                 print(f"| {' | '.join(cell or '' for cell in cells)} |", flush=True)
