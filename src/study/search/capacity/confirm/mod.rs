@@ -19,9 +19,9 @@ pub(super) const MAX_LOADS: usize = 12;
 /// If this many loads leave a wide gap, or none of them misses the objectives, the estimate is wrong.
 const MAX_TRUSTED: usize = 4;
 /// The maximum number of tests of a load; the last one uses all replications.
-const LOOKS: usize = 4;
+const LOOKS: usize = 3;
 /// How the error of a load is divided among its tests: those with few replications must be very certain.
-const BY_LOOK: [f64; LOOKS] = [0.15, 0.15, 0.2, 0.5];
+const BY_LOOK: [f64; LOOKS] = [0.2, 0.3, 0.5];
 /// A load whose balance is this many standard errors from zero is nearly always distinguished from the target.
 const CLEAR_ERRORS: f64 = 3.3;
 /// The share of the requested interval on either side.
@@ -52,6 +52,14 @@ pub(super) struct Test {
     pub(super) load: f64,
     pub(super) replications: u32,
     pub(super) error: f64,
+}
+
+impl Requirements {
+    /// A load that begins with the fewest replications.
+    fn candidate(&self, load: f64, side: Option<Side>) -> Candidate {
+        let need = self.first;
+        Candidate { load, side, need }
+    }
 }
 
 /// A load that was tested.
@@ -115,12 +123,8 @@ struct Candidate {
     load: f64,
     /// Where it is expected.
     side: Option<Side>,
-}
-
-impl Candidate {
-    fn new(load: f64, side: Option<Side>) -> Self {
-        Self { load, side }
-    }
+    /// The number of replications that nearly certainly distinguish it from the target.
+    need: u32,
 }
 
 fn candidates(
@@ -159,12 +163,19 @@ fn candidates(
     let resolution =
         (CLEAR_ERRORS * zero.deviation / f64::from(wanted.most).sqrt()).min(WIDE * zero.load);
     let reach = caution.map(|caution| caution * resolution.max(SIDE * wanted.within * zero.load));
-    let candidate = |side: Side, load: f64| Candidate::new(rounded(load), Some(side));
+    let candidate = |side: Side, load: f64, reach: f64| {
+        let need = (CLEAR_ERRORS * zero.deviation / reach).powi(2).ceil() as u32;
+        Candidate {
+            load: rounded(load),
+            side: Some(side),
+            need: need.clamp(wanted.first, wanted.most),
+        }
+    };
     // A load is close enough if the next one would not be much closer.
     let below = low.is_none_or(|low| zero.load - low > 1.5 * reach[0]);
-    let below = below.then(|| candidate(Side::Below, zero.load - reach[0]));
+    let below = below.then(|| candidate(Side::Below, zero.load - reach[0], reach[0]));
     let above = high.is_none_or(|high| high - zero.load > 1.5 * reach[1]);
-    let above = above.then(|| candidate(Side::Above, zero.load + reach[1]));
+    let above = above.then(|| candidate(Side::Above, zero.load + reach[1], reach[1]));
     let is_inside = |next: &Candidate| {
         low.is_none_or(|low| low < next.load) && high.is_none_or(|high| next.load < high)
     };
@@ -181,14 +192,14 @@ fn higher(wanted: &Requirements, tried: &[Tried]) -> Option<Candidate> {
     let is_beyond = |one: &Tried| one.load == highest && one.reading.balance < 0.0;
     let is_close = tried.len() <= MAX_TRUSTED && tried.iter().any(is_beyond);
     let step = if is_close { 1.0 + WIDE } else { 2.0 };
-    (!is_answered).then(|| Candidate::new(rounded(step * highest).min(top), None))
+    (!is_answered).then(|| wanted.candidate(rounded(step * highest).min(top), None))
 }
 
 /// "No load is low enough" takes a test of the lowest one.
 fn lowest(wanted: &Requirements, tried: &[Tried]) -> Option<Candidate> {
     let (load, _) = wanted.range;
     let is_answered = |tried: &Tried| tried.verdict == Verdict::Met || tried.load <= load;
-    (!tried.iter().any(is_answered)).then(|| Candidate::new(load, Some(Side::Below)))
+    (!tried.iter().any(is_answered)).then(|| wanted.candidate(load, Some(Side::Below)))
 }
 
 /// The middle of the widest gap between the tested loads around the capacity, if it is wide.
@@ -201,7 +212,7 @@ fn halved(wanted: &Requirements, tried: &[Tried]) -> Option<Candidate> {
     let gaps = loads.windows(2).map(|pair| (pair[0], pair[1] - pair[0]));
     let (from, gap) = gaps.max_by(|a, b| a.1.total_cmp(&b.1))?;
     let is_wide = gap > WIDE.max(wanted.within) * around.end();
-    is_wide.then(|| Candidate::new(rounded(from + gap / 2.0), None))
+    is_wide.then(|| wanted.candidate(rounded(from + gap / 2.0), None))
 }
 
 /// If all loads are on one side: the furthest one, then others beyond it, at increasing distances.
@@ -219,7 +230,7 @@ fn beyond(wanted: &Requirements, all: &[Reading], side: Side, tried: usize) -> O
         (true, Side::Below) => rounded(edge * step).min(top.max(edge)),
         (true, Side::Above) => rounded(edge / step).max(bottom.min(edge)),
     };
-    Some(Candidate::new(load, Some(side)))
+    Some(wanted.candidate(load, Some(side)))
 }
 
 /// Runs more and more replications of some loads until their verdicts are certain, or the maximum is reached.
@@ -230,7 +241,9 @@ fn test<E>(
     number: usize,
     measure: &mut impl FnMut(&[Test]) -> Result<Vec<(Verdict, Reading)>, E>,
 ) -> Result<Vec<Tried>, E> {
-    let mut open = Vec::from_iter((0..loads.len()).map(|at| (at, wanted.first)));
+    // Most loads need fewer replications than those that make a verdict nearly certain.
+    let first = |next: &Candidate| (next.need / 2).clamp(wanted.first, wanted.most);
+    let mut open = Vec::from_iter(loads.iter().map(first).enumerate());
     let mut tried = BTreeMap::new();
     for look in 0..LOOKS {
         if open.is_empty() {
@@ -284,10 +297,13 @@ fn more(
     if !is_vague && (!is_on_its_side || need > 2.0 * f64::from(wanted.most)) {
         return None;
     }
-    // `need` is too noisy to skip a test by it, so the replications grow by the same factor from each test to the next.
-    let (runs, looks_left) = (f64::from(reading.runs), (LOOKS - 1 - look).max(1));
-    let factor = libm::pow(f64::from(wanted.most) / runs, 1.0 / looks_left as f64);
-    Some(((runs * factor).round() as u32).clamp(reading.runs + 1, wanted.most))
+    let last = look + 2 >= LOOKS;
+    let least = reading.runs + (reading.runs / 2).max(2);
+    if last || need > 0.7 * f64::from(wanted.most) {
+        Some(wanted.most)
+    } else {
+        Some((need as u32).max(least).min(wanted.most))
+    }
 }
 
 #[cfg(test)]

@@ -174,7 +174,7 @@ fn a_load_with_too_few_requests_for_a_verdict_gets_no_more_replications() {
             };
             Ok::<_, Infallible>(vec![(Verdict::Unclear, reading)])
         };
-        let Ok(tried) = test(&wanted, &[Candidate::new(10.0, None)], 0, &mut measure);
+        let Ok(tried) = test(&wanted, &[wanted.candidate(10.0, None)], 0, &mut measure);
         tried[0].reading.runs
     };
     assert_eq!([6.7, 6.8].map(replications), [32, 4]);
