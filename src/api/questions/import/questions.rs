@@ -30,8 +30,8 @@ pub struct OpenQuestion {
 }
 
 /// What the model lacks comes first, as no range covers its effect. Then follow the assumptions that move the capacity
-/// most, then those that only matter in an incident, and then what is merely uncertain. In the round trip of
-/// CONTRIBUTING.md, those of incidents turn a choice about as often as the others, so one of them is among the first three.
+/// most, then those that only matter in an incident, and then what is merely uncertain. A value of the second
+/// kind can decide whether timeouts and retries help, so one of them is among the first three.
 pub(super) fn all(
     asked: Vec<import::Question>,
     gaps: &[Gap],
@@ -64,19 +64,15 @@ pub(super) fn all(
         .iter()
         .filter(|gap| gap.kind != GapKind::Capacity || effects.is_empty());
     let possible = |load: f64| range.map_or(load, |range| load.max(range.low).min(range.high));
-    // They leave the capacity as it is, but decide whether timeouts and retries help. The busiest services come first.
-    let of_incidents = effects.iter().map(|(assumption, _)| *assumption);
-    let of_incidents = of_incidents.filter(|it| is_about_incidents(it));
-    let of_incidents = Vec::from_iter(of_incidents.filter_map(|it| of_assumption(it, None)));
-    let mut effects = Vec::from_iter(
-        effects
-            .iter()
-            .map(|(assumption, loads)| (*assumption, loads.map(possible))),
-    );
-    effects.retain(|(it, [low, high])| *high >= MIN_RANGE * low && !is_about_incidents(it));
-    effects.sort_by(|(_, a), (_, b)| (b[1] / b[0]).total_cmp(&(a[1] / a[0])));
-    let assumed = (effects.iter()).filter_map(|(it, range)| of_assumption(it, Some(*range)));
-    let (mut assumed, mut of_incidents) = (Vec::from_iter(assumed), of_incidents.into_iter());
+    let (mut moving, others): (Vec<_>, Vec<_>) = (effects.iter())
+        .map(|(assumption, loads)| (*assumption, loads.map(possible)))
+        .partition(|(_, [low, high])| *high >= MIN_RANGE * low);
+    moving.sort_by(|(_, a), (_, b)| (b[1] / b[0]).total_cmp(&(a[1] / a[0])));
+    let assumed = (moving.iter()).filter_map(|(it, range)| of_assumption(it, Some(*range)));
+    let mut assumed = Vec::from_iter(assumed);
+    // The effects begin with the busiest services.
+    let of_incidents = others.iter().filter(|(it, _)| is_about_incidents(it));
+    let mut of_incidents = of_incidents.filter_map(|(it, _)| of_assumption(it, None));
     if let Some(first) = of_incidents.next() {
         assumed.insert(assumed.len().min(SHOWN - 1), first);
     }

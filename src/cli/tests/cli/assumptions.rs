@@ -189,6 +189,29 @@ workloads: {users: {target: db.get, policy: user, arrivals: {poisson: {rate: 300
     assert!((3..=6).contains(&workers), "{other}");
 }
 
+/// The retry hides nearly all errors, but its short timeout fails the slow requests, which succeed without it. If the work took
+/// far longer, neither setting would meet the SLO, so that of the rival is unclear.
+#[test]
+fn a_trade_off_stays_one_if_an_assumed_value_makes_a_verdict_unclear() {
+    let model = "
+run: {duration: 10s, warmup: 0s, work: {assumed: 1, between: [1, 50]}}
+slo: {availability: 99%}
+policies: {user: [timeout: 2s]}
+services: {db: {workers: 1000, endpoints: {get: [compute: {exponential: {mean: 20ms}}]}}}
+workloads: {users: {target: db.get, policy: user, arrivals: {poisson: {rate: 100/s}}}}
+scenarios:
+  errors: {faults: [{at: 0s, errors: {service: db, ratio: 30%}}]}
+  slow: {faults: [{at: 0s, slow: {service: db, factor: 10}}]}
+  hasty: {set: {policies.user: [retry: {attempts: 5}, timeout: 150ms]}}
+";
+    let dir = folder(&[("shop.yaml", model)]);
+    let command = "compare shop.yaml --setting hasty --scenario errors --scenario slow";
+    for flags in ["--as-assumed", ""] {
+        let result = json(&dir, &format!("{command} --replications 4 {flags}"));
+        assert_eq!(result["consequences"]["choice"], "trade_off", "{flags}");
+    }
+}
+
 /// Each worker that blocks serves 5 requests a second.
 #[test]
 fn the_capacity_has_a_range() {

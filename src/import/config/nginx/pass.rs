@@ -5,8 +5,8 @@ use super::{Block, Processes, SECONDS, by_default, limits};
 use crate::config::files::{Files, authority, is_loopback, is_socket};
 use crate::config::parts::Backend;
 use crate::config::proxies::directives::{Directive, Scope, unread};
-use crate::notation::{FlowMap, duration, names, outcome_list};
-use crate::system::{Addition, CallSettings, Paths, Route, Slot, Sourced, System};
+use crate::notation::{FlowMap, duration, guess, names, outcome_list};
+use crate::system::{Addition, CallSettings, Origin, Paths, Route, Slot, Sourced, System};
 
 /// What the preset `nginx` retries, and counts against a server.
 const USUAL: &str = "[unavailable, timeout]";
@@ -124,15 +124,22 @@ impl<'a> Pass<'a> {
         Some(route)
     }
 
-    /// nginx closes its request when the client leaves, unless a route says otherwise.
+    /// nginx closes its request when the client leaves, unless a route says otherwise. A model has one value for all routes.
     fn set_abandoned(&self, proxy: &str, system: &mut System) {
         let stated = self.scope.get(&self.name("ignore_client_abort"));
+        let (value, origin) = match stated.filter(|directive| directive.word(1) == "on") {
+            Some(directive) => ("serve", directive.origin()),
+            None => ("cancel", by_default()),
+        };
         let service = system.service(proxy);
-        match stated.filter(|directive| directive.word(1) == "on") {
-            Some(directive) => service.set("abandoned", "serve", directive.origin()),
-            None if service.get("abandoned").is_some() => {}
-            None => service.set("abandoned", "cancel", by_default()),
+        if service
+            .get("abandoned")
+            .is_none_or(|known| known.value == value)
+        {
+            return service.set("abandoned", value, origin);
         }
+        let why = Origin::assumed("only some of its routes ignore a client that has left");
+        service.set("abandoned", guess::or("cancel", "serve"), why);
     }
 
     fn name(&self, setting: &str) -> String {

@@ -95,6 +95,11 @@ fn a_proxy_drops_the_request_of_a_client_that_has_left() {
         &model("nginx.conf", NGINX),
         &["abandoned: cancel  # default: nginx"],
     );
+    let one_route = NGINX.replace("300s;", "300s; proxy_ignore_client_abort on;");
+    has(
+        &model("nginx.conf", &one_route),
+        &["abandoned: {assumed: cancel, or: [serve]"],
+    );
     let ignoring = NGINX.replace("listen 80;", "listen 80; proxy_ignore_client_abort on;");
     has(
         &model("nginx.conf", &ignoring),

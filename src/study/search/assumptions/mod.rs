@@ -24,7 +24,7 @@ pub(crate) use ends::{End, left_open, try_ends};
 pub(crate) use figure::{Claim, Figure};
 pub(crate) use settings::{Asked, Probe};
 pub use settings::{of_run, ranked};
-pub(crate) use tried::{Measured, Point, Reading, WORK};
+pub(crate) use tried::{MODELS_PER_BATCH, Measured, Point, Reading, WORK};
 pub(crate) use turns::threshold;
 
 use crate::trials::progress::Progress;

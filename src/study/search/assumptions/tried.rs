@@ -12,8 +12,9 @@ use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 pub(crate) const WORK: u64 = 60_000_000;
 /// No search runs more models, however small they are.
 const MAX_MODELS: u64 = 400;
-/// So many models run at the same time. It is fixed, because it determines where the work ends.
-const BATCH: usize = 4;
+/// So many models run at the same time. That keeps a few cores busy, and overshoots the work by little. It does not
+/// follow the number of threads, because it determines where the work ends.
+pub(crate) const MODELS_PER_BATCH: usize = 4;
 /// A paired difference is no chance at this confidence; nor is one of this many standard errors of the assumed model.
 const CONFIDENCE: f64 = 0.99;
 const ERRORS: f64 = 5.0;
@@ -89,7 +90,7 @@ impl<'a> Tried<'a> {
     /// Runs those of the points that are new, in their order, as far as the work lasts.
     pub(super) fn run(&mut self, points: &[Point]) {
         let mut done = std::mem::take(&mut self.done);
-        for batch in missing(&done, points).chunks(BATCH) {
+        for batch in missing(&done, points).chunks(MODELS_PER_BATCH) {
             self.ran_out |= self.room() < batch.len();
             let batch = &batch[..batch.len().min(self.room())];
             let spent = AtomicU64::new(0);

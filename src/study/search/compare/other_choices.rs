@@ -8,7 +8,7 @@ use super::ComparePlan;
 use super::context::OtherChoice;
 use super::scenarios::{PlannedRow, ScenarioTable};
 use crate::measure::wanted::Wanted;
-use crate::search::assumptions::{Assumed, AssumedValue, WORK, threshold};
+use crate::search::assumptions::{Assumed, AssumedValue, MODELS_PER_BATCH, WORK, threshold};
 use crate::trials::bench::ModelBench;
 use crate::trials::conditions::Conditions;
 use crate::trials::effort::Effort;
@@ -23,18 +23,18 @@ use std::collections::BTreeSet;
 
 /// The runs of each cell that show a lead.
 const RUNS_PER_GLANCE: u32 = 2;
-/// So many values are tried at the same time. It is fixed, because it determines where the work ends.
-const BATCH: usize = 4;
 /// The search for leads may take this many times the events of the table, if that is more than [`WORK`].
 const TABLES_OF_WORK: u64 = 4;
 /// The most values that are tried between the assumed one and an end of its range.
 const MAX_VALUES_BETWEEN: usize = 3;
 /// A value has an effect if it changes the shortfalls by more than this factor.
 const MIN_EFFECT: f64 = 1.25;
-/// The most values that are added up, the most tables that are run again, and the most other choices that are named.
-const MAX_ADDED: usize = 8;
-const MAX_TABLES: usize = 5;
+/// The most values that are added to the first of a sum. A longer list would tell a user nothing.
+const MAX_ADDED_VALUES: usize = 8;
+/// The most other choices that are named, each on a line of the verdict.
 const MAX_CHOICES: usize = 3;
+/// The most tables that are run again. Two more than the choices allow for leads that were lost only by chance.
+const MAX_TABLES: usize = MAX_CHOICES + 2;
 
 /// `assumed` has the models of the `rows` of the table. Also returns whether all values were tried.
 pub fn other_choices(
@@ -60,11 +60,11 @@ pub fn other_choices(
     let (mut named, mut tables) = (Vec::new(), 0);
     let (suspects, are_all_tried) = search.suspects();
     for Lead { values, .. } in suspects {
-        if found.len() == MAX_CHOICES || tables == MAX_TABLES {
-            break;
-        }
         if values.iter().any(|set| named.contains(&set.path)) {
             continue;
+        }
+        if found.len() == MAX_CHOICES || tables == MAX_TABLES {
+            return (found, false);
         }
         tables += 1;
         if let Some(choice) = search.other_choice(&values) {
@@ -92,12 +92,11 @@ enum Candidate<'a> {
 }
 
 /// How the first setting of the table fares with other values, by a few runs.
-#[derive(Clone)]
 struct Lead {
     values: Vec<Set>,
     /// Its shortfall plus that of the nearest rival.
     shortfalls: f64,
-    /// By how much it falls less short than that rival, as a share of the `shortfalls`.
+    /// The rival's shortfall minus its own, as a share of the `shortfalls`.
     size: f64,
     /// Whether the means put another setting first, by any criterion.
     is_lost: bool,
@@ -114,7 +113,9 @@ impl Search<'_> {
         let cells = (self.table.scenarios.iter()).flat_map(|row| &row.comparison.settings);
         let events: u64 = cells.map(|cell| cell.events).sum();
         let left = self.bench.allowance(WORK.max(TABLES_OF_WORK * events));
-        let batches = candidates.chunks(BATCH).take_while(|_| left() > 0);
+        let batches = candidates
+            .chunks(MODELS_PER_BATCH)
+            .take_while(|_| left() > 0);
         let leads = batches.map_while(|batch| {
             let leads = || each(batch, |candidate| self.leads(candidate, &assumed));
             self.bench.progress.step(leads)
@@ -136,7 +137,7 @@ impl Search<'_> {
     fn added_up(&self, leads: Vec<Lead>) -> Option<Lead> {
         let mut leads = leads.into_iter().unique_by(|it| it.values[0].path.clone());
         let mut sum = leads.next()?;
-        for next in leads.take(MAX_ADDED) {
+        for next in leads.take(MAX_ADDED_VALUES) {
             let values = chain(&sum.values, &next.values).unique_by(|set| &set.path);
             match self.lead(&Vec::from_iter(values.cloned())) {
                 Some(lead) if lead.is_lost => return Some(lead),
