@@ -4,11 +4,13 @@ use super::trigger::{Triggered, without};
 use super::{Boundary, Cell, Outcome, StabilityPlan, TriggerRecord, boundary};
 use crate::measure::cascade::before_faults;
 use crate::measure::counters::{Counter, Ended, succeeded};
+use crate::measure::exhausted::SATURATED;
 use crate::measure::history::{History, all_recovered};
 use crate::measure::observed::per;
 use crate::measure::recovery::last_part;
 use crate::record::Estimate;
 use crate::record::unit::Unit;
+use crate::search::bottleneck::most_utilized;
 use crate::search::{FURTHEST_DOWN, FURTHEST_UP};
 use crate::trials::bench::ModelBench;
 use crate::trials::conditions::{Conditions, LoadLevel};
@@ -19,9 +21,15 @@ use crate::trials::threshold::{Scale, Steps, Threshold, side};
 use clock::{Duration, Instant};
 use model::Model;
 use stats::Summary;
+use std::ops::Range;
 
 /// A boundary above this multiple of the highest given load is not searched.
 const FAR: f64 = 4.0;
+/// These utilizations give an estimate of the capacity. With a lower one, another limit may come long before, and a run at the
+/// estimate would be costly. With a higher one, the system may be overloaded already.
+const TELLING_UTILIZATION: Range<f64> = 0.1..SATURATED;
+/// The first step from that estimate is a little narrower than the default interval, so that it often ends the search.
+const STEP_FROM_ESTIMATE: f64 = 1.045;
 
 /// What the runs of a study have in common.
 pub(super) struct MapRunner<'a> {
@@ -50,52 +58,73 @@ impl MapRunner<'_> {
             .reserve(model.run.duration.saturating_mul(runs));
     }
 
-    /// A search that doubles the load up to this multiple of its start. If loads are given, a boundary far above all of them is not searched.
-    fn search(&self, start: f64, furthest: f64) -> Threshold {
+    /// The steps of a search that doubles the load up to this multiple of its start. If loads are given, a boundary far above all of them is not searched.
+    fn steps(&self, start: f64, furthest: f64) -> Steps {
         let given = self.plan.loads.iter().copied().reduce(f64::max);
         let far = given.map_or(f64::INFINITY, |highest| start.max(FAR * highest));
-        let steps = Steps {
+        Steps {
             start,
             lowest: start / FURTHEST_DOWN,
             highest: far.min(furthest * start),
             factor: 2.0,
             max_factor: 2.0,
-        };
-        Threshold::new(Scale::Load(self.plan.within), steps)
-    }
-
-    /// Runs the loads that a search asks for, until it ends or is stopped. Those that are `overloaded` need no run.
-    fn narrow(
-        &self,
-        search: &mut Threshold,
-        model: &Model,
-        from: Instant,
-        overloaded: impl Fn(&f64) -> bool,
-    ) -> Vec<Cell> {
-        let mut cells = Vec::new();
-        while let Some(next) = search.next() {
-            if overloaded(&next) {
-                search.tell(next, Some(side(false)));
-                continue;
-            }
-            let Some(mut cell) = self.run_load(model, next, from) else {
-                break;
-            };
-            search.tell(next, margin(&cell));
-            cell.searched = true;
-            cells.push(cell);
         }
-        cells
     }
 
     /// The highest load that is served without a trigger.
+    ///
+    /// The search begins where the busiest resource would be full, and runs one replication of each load. Only the two loads
+    /// between which it ends get the others. If these disagree with the first, the search goes on.
     pub(super) fn capacity(&self, model: &Model, own_load: f64) -> Baseline {
-        let mut search = self.search(own_load, FURTHEST_UP);
+        let (model, all) = (&without(model), self.replications());
+        let mut steps = self.steps(own_load, FURTHEST_UP);
+        if let Some(busy) = self
+            .utilization(model)
+            .filter(|busy| TELLING_UTILIZATION.contains(busy))
+        {
+            (steps.start, steps.factor) = (own_load / busy, STEP_FROM_ESTIMATE);
+        }
+        let mut search = Threshold::new(Scale::Load(self.plan.within), steps);
+        let mut tried: Vec<(f64, Vec<Ending>)> = Vec::new();
+        loop {
+            let (low, high) = search.bracket();
+            let mut ends = tried
+                .iter()
+                .filter(|(load, _)| [low, high].contains(&Some(*load)));
+            let unconfirmed = ends.find(|(_, runs)| runs.len() < all as usize);
+            let (load, numbers) = match (search.next(), unconfirmed) {
+                (Some(load), _) => (load, 0..1),
+                (None, Some((load, _))) => (*load, 1..all),
+                (None, None) => break,
+            };
+            let Some(more) = self.endings(model, load, Instant::ZERO, numbers) else {
+                break;
+            };
+            let known = tried.extract_if(.., |(other, _)| *other == load);
+            let runs = Vec::from_iter(known.flat_map(|(_, runs)| runs).chain(more));
+            search.tell(load, margin(&cell(load, &runs)));
+            tried.push((load, runs));
+        }
+        let cells = Vec::from_iter(tried.iter().map(|(load, runs)| cell(*load, runs)));
+        // After a stop, the nearest loads may have only one replication.
+        let mut confirmed = Threshold::new(Scale::Load(self.plan.within), steps);
+        for cell in cells.iter().filter(|cell| cell.replications == all) {
+            confirmed.tell(cell.load, margin(cell));
+        }
         Baseline {
             own_load,
-            cells: self.narrow(&mut search, &without(model), Instant::ZERO, |_| false),
-            boundary: boundary(search.bracket()),
+            cells,
+            boundary: boundary(confirmed.bracket()),
         }
+    }
+
+    /// The utilization of the busiest resource in one run. `None` if none is used, or if only a part of the load grows.
+    fn utilization(&self, model: &Model) -> Option<f64> {
+        if self.workloads.len() < model.workloads.len() {
+            return None;
+        }
+        let outcome = self.bench.test_as_is(model.clone(), Effort::ONCE).ok()?;
+        Some(most_utilized(&outcome.variant)?.busy)
     }
 
     /// Whether loads of the map are served without a trigger, if that is not known yet.
@@ -123,14 +152,26 @@ impl MapRunner<'_> {
         };
         // Loads that were not tested without a trigger are not tested with it either.
         let start = low.unwrap_or(baseline.own_load);
-        let mut search = self.search(start, high.map_or(1.0, |_| FURTHEST_UP));
+        let steps = self.steps(start, high.map_or(1.0, |_| FURTHEST_UP));
+        let mut search = Threshold::new(Scale::Load(self.plan.within), steps);
         let (too_high, open): (Vec<f64>, Vec<f64>) = loads.iter().copied().partition(overloaded);
         let mut cells = Vec::from_iter(too_high.into_iter().map(overloaded_cell));
         for cell in self.run(model, &open, times.ends) {
             search.tell(cell.load, margin(&cell));
             cells.push(cell);
         }
-        cells.extend(self.narrow(&mut search, model, times.ends, overloaded));
+        while let Some(next) = search.next() {
+            if overloaded(&next) {
+                search.tell(next, Some(side(false)));
+                continue;
+            }
+            let Some(mut cell) = self.run_load(model, next, times.ends) else {
+                break;
+            };
+            search.tell(next, margin(&cell));
+            cell.searched = true;
+            cells.push(cell);
+        }
         cells.sort_by(|a, b| a.load.total_cmp(&b.load));
         TriggerRecord {
             lasts_s: times.ends.since(times.begins).as_secs_f64(),
@@ -149,10 +190,26 @@ impl MapRunner<'_> {
         results.into_iter().flatten().flatten().collect()
     }
 
+    fn replications(&self) -> u32 {
+        self.plan.replications.max(1)
+    }
+
     fn run_load(&self, model: &Model, rate: f64, from: Instant) -> Option<Cell> {
+        let runs = self.endings(model, rate, from, 0..self.replications())?;
+        Some(cell(rate, &runs))
+    }
+
+    /// How the replications with these numbers end; `None` after a stop.
+    fn endings(
+        &self,
+        model: &Model,
+        rate: f64,
+        from: Instant,
+        numbers: Range<u32>,
+    ) -> Option<Vec<Ending>> {
         let conditions =
             Conditions::default().at(LoadLevel::Rate(self.plan.workload.clone(), rate));
-        let effort = Effort::exactly(self.plan.replications.max(1));
+        let effort = Effort::exactly(numbers.len() as u32).numbered_from(numbers.start);
         let read = |run: History<'_>| {
             let before = before_faults(run.model, run.schedule);
             let times = run.recoveries(&before, from, Some(self.plan.healthy));
@@ -169,12 +226,14 @@ impl MapRunner<'_> {
             Following::default(),
             read,
         );
-        Some(cell(rate, &all.ok()?))
+        all.ok()
     }
 }
 
-/// `runs` has, by replication, the time to recover if it was healthy at the end, and how its last requests ended.
-fn cell(load: f64, runs: &[(Option<Duration>, Ended)]) -> Cell {
+/// The time to recover of a replication that was healthy at the end, and how its last requests ended.
+type Ending = (Option<Duration>, Ended);
+
+fn cell(load: f64, runs: &[Ending]) -> Cell {
     let seconds = runs
         .iter()
         .filter_map(|(time, _)| time.map(Duration::as_secs_f64));
