@@ -20,7 +20,7 @@ const NARROW: f64 = 0.1;
 const CONTRADICTS: f64 = 0.0005;
 
 /// Measures loads at even steps up to `far`, where the search has tested none. A quarter of the replications
-/// often suffices; the others are only run where the noise is stronger.
+/// often suffices; further ones are only run where the noise is stronger.
 pub(super) fn draw<'a>(
     runner: &LoadRunner<'a>,
     plan: &CapacityPlan,
@@ -34,8 +34,8 @@ pub(super) fn draw<'a>(
             tested.push(runner.prepare(load)?);
         }
     }
-    for part in [4, 2, 1] {
-        let count = plan.replications.div_ceil(part).max(2);
+    for eighths in [2, 3, 4, 6, 8] {
+        let count = plan.replications.saturating_mul(eighths).div_ceil(8).max(2);
         let is_open = |point: &&mut MeasuredLoad| !is_known(point, runner);
         let open = tested[first..].iter_mut().filter(is_open);
         runner.run(&mut Vec::from_iter(open.map(|point| (point, count))))?;
@@ -43,7 +43,7 @@ pub(super) fn draw<'a>(
     Ok(())
 }
 
-/// Whether it is clear if a load meets the objectives, and its latency is precise enough.
+/// Whether a load clearly misses the objectives, or clearly meets them with a latency that is precise enough.
 fn is_known(point: &MeasuredLoad, runner: &LoadRunner<'_>) -> bool {
     let key = Kind::Workload.key(runner.load.name(), Figure::Latency(Statistic::Mean));
     let variant = &point.outcome.variant;
@@ -52,7 +52,8 @@ fn is_known(point: &MeasuredLoad, runner: &LoadRunner<'_>) -> bool {
         let both = values.half_width(0.95).zip(values.mean());
         both.is_some_and(|(half, mean)| 2.0 * half <= NARROW * mean)
     });
-    latency && point.outcome.judgement.verdict != Verdict::Unclear
+    let verdict = point.outcome.judgement.verdict;
+    verdict == Verdict::Missed || verdict == Verdict::Met && latency
 }
 
 /// A warning if a higher load meets what a lower one misses.
