@@ -1,4 +1,4 @@
-//! An internal part of Stormglass, which reads every text file and table. What a file shows is used. What it leaves open is
+//! An internal part of Stormglass, which reads every text file and table, and [`write`]s tables. What a file shows is used. What it leaves open is
 //! refused, with the line and what to do.
 //!
 //! `text` decodes bytes, and `rows` splits them. `number`, `date`, `unit` and `words` read one cell or heading. A [`Table`] has the
@@ -14,6 +14,7 @@ mod rows;
 mod text;
 mod unit;
 mod words;
+pub mod write;
 
 pub use column::{Column, Counts, Period, UsedColumn, only_columns};
 pub use date::{DayOrder, Timestamp, TimestampKind, clock_changes, unix_seconds};

@@ -29,11 +29,8 @@ impl File {
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     /// A table could not be formed.
-    #[error("cannot create a CSV table: {0}")]
-    Csv(#[from] csv::Error),
-    /// A typed table could not be formed.
-    #[error("cannot create a Parquet table: {0}")]
-    Parquet(#[from] snap::Error),
+    #[error("cannot create a table: {0}")]
+    Table(#[from] std::io::Error),
     /// A chart could not be drawn.
     #[error("cannot draw a chart: {0}")]
     Chart(String),

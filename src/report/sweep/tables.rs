@@ -119,8 +119,9 @@ fn cells(outline: &Outline, record: &SweepRecord) -> Result<Vec<File>, Error> {
         for (at, figure) in record.figures.iter().enumerate() {
             let place = record.place(cell, at);
             let runs = place.map_or(0, |place| result.observations(place).count() as i64);
-            let method = place.and_then(|place| result.method(place));
-            rows.push((cell, (figure, runs, record.estimate(cell, at), method)));
+            let (estimate, method) =
+                place.map_or_else(Default::default, |place| result.estimate_and_method(place));
+            rows.push((cell, (figure, runs, estimate, method)));
         }
     }
     let verdict = |cell: usize| Some(record.verdict(cell)?.name());

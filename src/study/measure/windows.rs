@@ -254,20 +254,11 @@ pub(crate) fn busiest(
     terms: impl Fn(&ServiceTotals) -> (u128, u128),
 ) -> Option<f64> {
     let rows = rows.get(first..)?;
-    let length = (rows.len() / PARTS).max(1);
-    let (mut used, mut room, mut most) = (0, 0, None);
-    for (at, newest) in rows.iter().map(&terms).enumerate() {
-        (used, room) = (used + newest.0, room + newest.1);
-        if at + 1 >= length {
-            let mean = used as f64 / room as f64;
-            if room > 0 && most < Some(mean) {
-                most = Some(mean);
-            }
-            let oldest = terms(&rows[at + 1 - length]);
-            (used, room) = (used - oldest.0, room - oldest.1);
-        }
+    let mut pairs = Vec::with_capacity(rows.len());
+    for row in rows {
+        pairs.push(terms(row));
     }
-    most
+    stats::peak_ratio(&pairs, (rows.len() / PARTS).max(1))
 }
 
 #[cfg(test)]

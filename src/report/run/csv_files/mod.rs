@@ -9,12 +9,12 @@ mod timeseries;
 
 pub(crate) use timeseries::timeseries;
 
-use crate::media::data::csv_writer::CsvWriter;
 use crate::media::{Error, File};
 use crate::units::{interval, only_if};
 use study::figures::{ComponentKind, Row, kind};
 use study::record::Entry;
 use study::record::{Estimate, RunRecord, Value};
+use table::write::CsvWriter;
 
 /// Tables with a row for each figure, and the kinds of components that they contain.
 const BY_FIGURE: [(&str, &[&str]); 3] = [
@@ -61,7 +61,7 @@ pub(crate) fn figures(record: &RunRecord) -> Result<Vec<File>, Error> {
 }
 
 fn by_figure(record: &RunRecord, keys: &[&str]) -> Result<Vec<u8>, Error> {
-    let mut writer = CsvWriter::new();
+    let mut writer = CsvWriter::default();
     writer.write_record([
         "scope", "name", "metric", "mean", "low", "high", "unit", "method",
     ])?;
@@ -132,11 +132,11 @@ fn by_figure(record: &RunRecord, keys: &[&str]) -> Result<Vec<u8>, Error> {
             }
         }
     }
-    writer.finish()
+    Ok(writer.finish()?)
 }
 
 fn by_component(record: &RunRecord, kind: &ComponentKind) -> Result<Vec<u8>, Error> {
-    let mut writer = CsvWriter::new();
+    let mut writer = CsvWriter::default();
     // The key of a deployment consists of several columns.
     let named = kind.key != "deployments";
     let columns = kind.rows.iter().map(column);
@@ -152,7 +152,7 @@ fn by_component(record: &RunRecord, kind: &ComponentKind) -> Result<Vec<u8>, Err
         });
         writer.write_record(named.then_some(name).into_iter().chain(cells))?;
     }
-    writer.finish()
+    Ok(writer.finish()?)
 }
 
 /// The column name `leaderless_mean_ms` for `leaderless_ms.mean`; counts have no unit.

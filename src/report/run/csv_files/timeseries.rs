@@ -3,12 +3,12 @@
 use super::number;
 use crate::media::Error;
 use crate::media::chart::plot::add;
-use crate::media::data::csv_writer::CsvWriter;
 use itertools::chain;
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use study::record::{RunRecord, Series};
 use study::{Column, Scope, column, components};
+use table::write::CsvWriter;
 
 /// Kinds of failure that always have a column, so that the files of two runs can be joined; others are added
 /// when they occur.
@@ -52,7 +52,7 @@ pub(crate) fn timeseries(record: &RunRecord) -> Result<Vec<u8>, Error> {
         has_limits.then_some(Column::ConcurrencyLimit)
     ));
     let (instance_columns, instances) = instances(record);
-    let mut writer = CsvWriter::new();
+    let mut writer = CsvWriter::default();
     writer.write_record(chain!(
         ["time_s", "scope", "name"].map(str::to_owned),
         FIRST.map(|own| own.name().to_owned()),

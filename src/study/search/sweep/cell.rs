@@ -92,24 +92,19 @@ impl CellResult {
 
     /// The mean and 95 % interval of a metric, cut to its possible range.
     pub fn estimate(&self, figure: usize) -> Estimate {
-        let between = self.over_replications(figure);
-        match self.within_only(figure) {
-            Some([low, high]) if between.low.is_none() && between.mean.is_some() => Estimate {
-                mean: between.mean,
-                low: Some(low),
-                high: Some(high),
-            },
-            _ => between,
-        }
+        self.estimate_and_method(figure).0
     }
 
-    /// The method of the interval of [`estimate`](Self::estimate); `None` if there is none.
-    pub fn method(&self, figure: usize) -> Option<Method> {
+    /// The same with the method of its interval, if there is one.
+    pub fn estimate_and_method(&self, figure: usize) -> (Estimate, Option<Method>) {
         let between = self.over_replications(figure);
         match (between.low, between.mean, self.within_only(figure)) {
-            (Some(_), ..) => Some(Method::Replications),
-            (None, Some(_), Some(_)) => Some(Method::BatchMeans),
-            _ => None,
+            (Some(_), ..) => (between, Some(Method::Replications)),
+            (None, mean @ Some(_), Some([low, high])) => {
+                let (low, high) = (Some(low), Some(high));
+                (Estimate { mean, low, high }, Some(Method::BatchMeans))
+            }
+            _ => (between, None),
         }
     }
 

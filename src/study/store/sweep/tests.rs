@@ -232,8 +232,8 @@ fn one_replication_has_an_interval_within_it() {
         let ends = estimate.low.zip(estimate.high);
         assert_eq!(ends, expected.map(|w| (w.low, w.high)), "{}", figure.name);
         let method = expected.map(|_| Method::BatchMeans);
-        assert_eq!(steady.method(at), method, "{}", figure.name);
-        assert_eq!(faulty.method(at), None, "{}", figure.name);
+        assert_eq!(steady.estimate_and_method(at).1, method, "{}", figure.name);
+        assert_eq!(faulty.estimate_and_method(at).1, None, "{}", figure.name);
         checked += usize::from(method.is_some());
     }
     assert!(checked >= 3, "{checked} intervals");
@@ -247,6 +247,6 @@ fn one_replication_has_an_interval_within_it() {
     for result in &swept.finished {
         assert_eq!(result.within, None);
         let at = result.figures.iter().position(throughput).unwrap();
-        assert_eq!(result.method(at), Some(Method::Replications));
+        assert_eq!(result.estimate_and_method(at).1, Some(Method::Replications));
     }
 }

@@ -1,7 +1,7 @@
 //! A table as Parquet, which DuckDB, pandas and Polars read with its types.
 //!
 //! Written after the [specification](https://github.com/apache/parquet-format), because the crate `parquet` takes
-//! longer to build than the rest of this one. Each column of a row group is one page of values; texts have a
+//! longer to build than all reports. Each column of a row group is one page of values; texts have a
 //! dictionary before it. The footer says where everything is. The file contains neither a time nor a machine's
 //! name, so that the same table gives the same bytes.
 
@@ -27,11 +27,8 @@ const DATA_PAGE: i32 = 0;
 const DICTIONARY_PAGE: i32 = 2;
 
 /// The table as a Parquet file, with `about` as metadata.
-pub(crate) fn parquet_table(
-    columns: &[Column<'_>],
-    about: &[(&str, String)],
-) -> Result<Vec<u8>, snap::Error> {
-    write(columns, about, ROWS_PER_GROUP)
+pub fn to_parquet(columns: &[Column<'_>], about: &[(&str, String)]) -> std::io::Result<Vec<u8>> {
+    Ok(write(columns, about, ROWS_PER_GROUP)?)
 }
 
 fn write(

@@ -5,35 +5,69 @@
 //! recommends (ASVS 5.0, 1.2.10); spreadsheets then show it as text. Programs can undo this: if a text begins
 //! with apostrophes and then one of these characters, remove one apostrophe. Numbers are not changed.
 
-use crate::media::Error;
+use super::{Cells, Column};
 use std::borrow::Cow;
+use std::fmt::Write as _;
+use std::io;
 
 /// Characters that begin a formula, or that spreadsheets skip before one.
 const FORMULA: [char; 8] = ['=', '+', '-', '@', '\t', '\r', '\n', '\0'];
 
-/// A table that is being written.
-pub(crate) struct CsvWriter(csv::Writer<Vec<u8>>);
+/// A line of names, then one for each row. Numbers keep every digit, and what was not measured is empty.
+pub fn to_csv(columns: &[Column<'_>]) -> io::Result<Vec<u8>> {
+    let (mut writer, mut number) = (CsvWriter::default(), String::new());
+    writer.write_record(columns.iter().map(|column| &column.name))?;
+    for row in 0..columns.first().map_or(0, |column| column.cells.len()) {
+        for column in columns {
+            number.clear();
+            let written = match &column.cells {
+                Cells::Integer(all) => write!(number, "{}", all[row]),
+                Cells::Number(all) => all[row].map_or(Ok(()), |it| write!(number, "{it}")),
+                Cells::Text(all) | Cells::Typed(all, _) => {
+                    writer.write_field(all[row])?;
+                    continue;
+                }
+            };
+            written.map_err(io::Error::other)?;
+            writer.write_field(&number)?;
+        }
+        writer.end_record()?;
+    }
+    writer.finish()
+}
 
-impl CsvWriter {
-    pub(crate) fn new() -> Self {
+/// A table that is being written.
+pub struct CsvWriter(csv::Writer<Vec<u8>>);
+
+impl Default for CsvWriter {
+    fn default() -> Self {
         Self(csv::Writer::from_writer(Vec::new()))
     }
+}
 
+impl CsvWriter {
     /// Adds a row.
-    pub(crate) fn write_record<T: AsRef<str>>(
+    pub fn write_record<T: AsRef<str>>(
         &mut self,
         cells: impl IntoIterator<Item = T>,
-    ) -> Result<(), Error> {
+    ) -> io::Result<()> {
         for cell in cells {
-            self.0.write_field(guarded(cell.as_ref()).as_bytes())?;
+            self.write_field(cell.as_ref())?;
         }
-        self.0.write_record(None::<&[u8]>)?;
-        Ok(())
+        self.end_record()
+    }
+
+    fn write_field(&mut self, cell: &str) -> io::Result<()> {
+        Ok(self.0.write_field(guarded(cell).as_bytes())?)
+    }
+
+    fn end_record(&mut self) -> io::Result<()> {
+        Ok(self.0.write_record(None::<&[u8]>)?)
     }
 
     /// Cells as a part of a row.
-    pub(crate) fn cells<'a>(cells: impl IntoIterator<Item = &'a str>) -> Result<Vec<u8>, Error> {
-        let mut writer = Self::new();
+    pub fn cells<'a>(cells: impl IntoIterator<Item = &'a str>) -> io::Result<Vec<u8>> {
+        let mut writer = Self::default();
         writer.write_record(cells)?;
         let mut row = writer.finish()?;
         row.pop();
@@ -41,9 +75,8 @@ impl CsvWriter {
     }
 
     /// Returns the whole table.
-    pub(crate) fn finish(self) -> Result<Vec<u8>, Error> {
-        let bytes = self.0.into_inner();
-        bytes.map_err(|error| Error::Csv(error.into_error().into()))
+    pub fn finish(self) -> io::Result<Vec<u8>> {
+        self.0.into_inner().map_err(|error| error.into_error())
     }
 }
 
@@ -74,7 +107,7 @@ mod tests {
     }
 
     fn written(cells: &[&str]) -> Vec<String> {
-        let mut writer = CsvWriter::new();
+        let mut writer = CsvWriter::default();
         writer.write_record(cells).unwrap();
         let bytes = writer.finish().unwrap();
         let mut reader = csv::ReaderBuilder::new()
