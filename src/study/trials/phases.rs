@@ -67,8 +67,8 @@ impl Scales {
         let mut measured =
             (self.requests() / self.rate).max(JOBS_PER_RUN * settling.max(self.limit));
         if is_silent {
-            // Requests that wait for a timeout at the end of a shorter run would count as unanswered.
-            (reaction, measured) = (silence, measured.max(4.0 * self.timeout));
+            // Workers that wait for a silent instance are freed once per timeout, so a shorter time shows only a part of that cycle.
+            (reaction, measured) = (silence, measured.max(self.timeout));
         }
         let awaited = (AWAITED_REQUESTS / self.rate)
             .max(60.0)
