@@ -1,6 +1,7 @@
 //! The fast path at an instance: a request gets a worker or waits for one, computes, and ends.
 
 use super::Next;
+use crate::core::caller::state::Call;
 use crate::core::handler::task::{Task, TaskState};
 use crate::core::id::ShareId;
 use crate::core::instance::Instance;
@@ -9,12 +10,13 @@ use crate::core::{CallId, Core, Event, Op, Slab, SlotId, TaskId};
 use clock::Duration;
 use engine::{Engine, Stamp};
 use model::Abandoned;
-use policy::Queue;
 
 /// In a longer queue, requests wait until they have left the processor's cache.
 const LONG_QUEUE: u32 = 2048;
 /// How many requests of a long queue are read at once.
-const READ_AHEAD: u64 = 16;
+const READ_AHEAD: u8 = 16;
+/// So many of the tasks that wait for each of them are read, too: its caller, and the task that has forked that one.
+const CALLERS_READ_AHEAD: usize = 2;
 
 impl Core {
     /// As [`Self::deliver`].
@@ -129,8 +131,8 @@ impl Core {
             if is_first {
                 counters.served(now, since, self.reporter.counters.from);
             }
-            if instance.waiting > LONG_QUEUE && counters.completed.is_multiple_of(READ_AHEAD) {
-                read_ahead(&self.tasks, &mut instance.queue);
+            if instance.waiting > LONG_QUEUE {
+                read_ahead(&self.tasks, &self.calls, instance);
             }
         } else {
             return false;
@@ -190,14 +192,35 @@ fn compute(
     task.state = TaskState::Computing(ShareId::NONE);
 }
 
-/// Brings the next requests of a queue into the processor's cache. That takes little longer for several than for one.
+/// Brings the next requests of a queue into the processor's cache, with the calls and tasks that their answers will reach. That
+/// takes little longer for several than for one, so it goes through all of them level by level.
 #[cold]
 #[inline(never)]
-fn read_ahead(tasks: &Slab<TaskId, Task>, queue: &mut Queue) {
-    let waiting = queue.as_fifo().into_iter().flat_map(|queue| queue.iter());
-    for &(_, id) in waiting.take(READ_AHEAD as usize) {
-        let task = &tasks[id.into()];
+fn read_ahead(tasks: &Slab<TaskId, Task>, calls: &Slab<CallId, Call>, instance: &mut Instance) {
+    instance.read_ahead = instance.read_ahead.checked_sub(1).unwrap_or(READ_AHEAD - 1);
+    if instance.read_ahead > 0 {
+        return;
+    }
+    let mut level = [TaskId::NONE; READ_AHEAD as usize];
+    let waiting = instance
+        .queue
+        .as_fifo()
+        .into_iter()
+        .flat_map(|it| it.iter());
+    for (id, &(_, next)) in level.iter_mut().zip(waiting) {
+        *id = next.into();
+    }
+    for _ in 0..=CALLERS_READ_AHEAD {
+        let known = || level.iter().filter(|id| **id != TaskId::NONE);
         // A large field and a small one, which the compiler puts into different cache lines.
-        std::hint::black_box((task.key, task.admitted));
+        known().for_each(|id| _ = std::hint::black_box((tasks[*id].key, tasks[*id].admitted)));
+        for id in level.iter_mut().filter(|id| **id != TaskId::NONE) {
+            let task = &tasks[*id];
+            *id = match task.call {
+                _ if task.root != *id => task.parent,
+                CallId::NONE => TaskId::NONE,
+                call => calls[call].parent,
+            };
+        }
     }
 }

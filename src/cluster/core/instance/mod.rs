@@ -84,6 +84,8 @@ pub(crate) struct Instance {
     pub(crate) location: Location,
     /// Whether it drops cancelled requests, or may after a change.
     pub(crate) may_drop: bool,
+    /// So many further requests of its long queue have been read into the processor's cache.
+    pub(crate) read_ahead: u8,
     /// Its number among the instances of its service, from 0.
     pub(crate) local: u32,
     /// Its number among all replicas, where its service is replicated; else none.
@@ -297,6 +299,7 @@ pub(super) fn instances(model: &Model, placed: &Placed) -> Table<SlotId, Instanc
                 sharing_event: None,
                 blocking: service.threading == Threading::Blocking,
                 queue_capacity: service.queue_capacity.unwrap_or(u32::MAX),
+                read_ahead: 0,
                 abandoned: service.server.abandoned,
                 killed: None,
                 is_tracked: held::is_tracked(model, number),
