@@ -83,13 +83,12 @@ impl Paths {
 
 impl Core {
     /// Whether the fast path may take the next events: neither an observer nor an alert follows single requests, and nothing
-    /// is paused or urgent.
+    /// is urgent.
     #[inline]
     pub(super) fn may_run_fast(&self) -> bool {
         self.paths.fastest != Path::General
             && !self.reporter.details
             && !self.detectors.is_watching()
-            && self.paused == 0
             && !self.urgent
             && self.limits.steps_at_one_instant > 1
     }
@@ -98,6 +97,7 @@ impl Core {
     pub(crate) fn may_run_compact(&self) -> bool {
         self.paths.fastest == Path::Compact
             && self.engine.events() == 0
+            && self.paused == 0
             && !self.reporter.request_ends
             && self.may_run_fast()
             && !self.needs_complete_profile()

@@ -159,6 +159,9 @@ impl Core {
         if task.call == CallId::NONE || task.outcome != Outcome::Success || task.descendants > 0 {
             return self.slow_path(|core| core.receive(root));
         }
+        if self.paused != 0 && self.defer_for_caller(task.call, Event::Answer(root), task.stamp) {
+            return Next::Wait;
+        }
         self.fast_answered(root)
     }
 

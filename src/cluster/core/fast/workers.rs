@@ -151,7 +151,7 @@ impl Core {
             && !task.is_job
             && !task.degraded
             && (instance.plain || instance.only_shares())
-            && (NETWORK || self.may_recurse());
+            && (NETWORK || self.paused == 0 && self.may_recurse());
         if !(is_usual && (!task.has_worker || self.fast_release(task.instance))) {
             return self.slow_path(|core| core.root_ended(id));
         }

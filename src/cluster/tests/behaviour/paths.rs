@@ -110,6 +110,33 @@ workloads: {users: {target: web.get, arrivals: {poisson: {rate: 1000/s}}}}";
     assert_eq!(counts(&[]), without);
 }
 
+/// A caller and a callee are paused in turn. The queue of `db` then holds thousands of requests, many of them given up.
+#[test]
+fn a_pause_leaves_other_instances_on_the_fast_path() {
+    let text = "
+run: {duration: 8s}
+policies: {client: [timeout: 2s]}
+services:
+  web: {instances: 8, threading: async, endpoints: {get: [compute: 1ms, {call: db.get, policy: client}]}}
+  db: {workers: 8, endpoints: {get: [compute: {exponential: {mean: 2ms}}]}}
+  cdn: {workers: 40, endpoints: {get: [compute: 1ms]}}
+workloads:
+  users: {target: web.get, arrivals: {poisson: {rate: 2000/s}}}
+  files: {target: cdn.get, arrivals: {poisson: {rate: 20000/s}}}
+faults: [{at: 100ms, for: 3s, pause: {instance: web-1}}, {at: 3s, for: 3s, pause: {service: db}}]";
+    for latency in ["0s", "1ms"] {
+        let sets = [Set::new("network.within_zone.latency", latency)];
+        let model = model::read(text, "model.yaml", &(), &sets).unwrap().model;
+        let [(general, expected), (fast, ended)] =
+            [Path::General, Path::Fast].map(|path| run(&model, path, u64::MAX));
+        assert_eq!(ended, expected, "{latency}");
+        assert!(fast.counters == general.counters, "{latency}");
+        // Without a network, the general code takes every answer while an instance is paused.
+        let counts = fast.path_counts();
+        assert!(2 * counts.fast > ended.events, "{latency}: {counts:?}");
+    }
+}
+
 /// `storm`, with its fault from the start.
 fn storm() -> Model {
     let file = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../models/storm.yaml");

@@ -63,6 +63,34 @@ fn the_hidden_capacity_of_a_database_with_one_retry() {
     assert_eq!(cells[1].recovered, 0);
 }
 
+/// Doubling from 100/s and halving to 5 % takes at least six loads, or 24 runs.
+#[test]
+fn the_capacity_takes_all_replications_only_at_its_two_ends() {
+    let (model, progress) = (database(1, 60), Progress::new());
+    let plan = StabilityPlan {
+        replications: 4,
+        within: 0.05,
+        ..plan(&[])
+    };
+    let runner = MapRunner {
+        workloads: &[0],
+        plan: &plan,
+        bench: ModelBench::for_models(None, &progress),
+    };
+    let found = runner.capacity(&model, 100.0);
+    let (low, high) = (found.boundary.low.unwrap(), found.boundary.high.unwrap());
+    assert!(270.0 < low && high < 340.0, "{low} {high}");
+    for cell in found
+        .cells
+        .iter()
+        .filter(|it| [low, high].contains(&it.load))
+    {
+        let expected = if cell.load == low { 4 } else { 0 };
+        assert_eq!((cell.replications, cell.recovered), (4, expected));
+    }
+    assert!(progress.finished() < 24, "{}", progress.finished());
+}
+
 /// At 60/s the pause leaves 600 first attempts and 540 retries, which shrink by 300 - 120 a second. An attempt is in time
 /// if 300 are before it: after 840 / 180 s. The last one that is not fails a second later, at 5.67 s. The 120 that are left
 /// then shrink by 300 - 60 a second, until 6.17 s. Windows are 0.2 s.
