@@ -4,8 +4,8 @@
 # The run is cut to half a minute, and a fault is active for almost half of it, so its availability SLO is
 # lower than the model's. The p99 of 600 ms stays: it decides how much waiting and retrying is allowed.
 #
-# The first command below raises availability from 82 % to 89 %, with no queue at payment and a breaker that stays open for
-# only 100 ms.
+# The first command below raises availability and meets the SLOs, with no queue at payment and a breaker
+# that stays open for only 100 ms.
 #
 # Try
 #   stormglass tune experiments/checkout_policies.yaml --maximize shoppers.availability

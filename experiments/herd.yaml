@@ -3,9 +3,9 @@
 # 20 queues are 90 % utilized, and a request takes 1 s. A board shows their lengths, and is renewed every `period`. Each request goes
 # to the shortest of `choices` random queues, by that board. With one choice, the mean latency is 10 s.
 #
-# With fresh information, it is best to look at all queues. With old information, all requests rush to the same few, which is soon
-# worse than not looking at all. Two choices are the best of these from a period of 10 s on. The two worst cells swing so slowly that
-# they get a warning about their warm-up.
+# With fresh information, it is best to look at all queues. With old information, all requests rush to the
+# same few, which is soon worse than not looking at all. With the oldest information, two choices are the
+# best of these. The worst cells swing so slowly that they get a warning about their warm-up.
 #
 # The balancer is a plugin in Python:
 #   stormglass sweep experiments/herd.yaml --plugin 'old_load=python3 plugins/old_load.py'

@@ -3,8 +3,8 @@
 # 250 tasks a second each call `store` one to four times, and fail if one call does. It serves 200 calls a second, so at best
 # 80 %, 40 %, 27 % and 20 % of the tasks succeed.
 #
-# Tail drop and CoDel reject calls whatever their task, and waste the work of its earlier calls: with four, only 6 % and 5 % succeed.
-# DAGOR rejects whole users, and keeps 18 %. The plugin rejects only the first call of a task, and keeps 20 %.
+# Tail drop and CoDel reject calls whatever their task, and waste the work of its earlier calls: with four, hardly any
+# task succeeds. DAGOR rejects whole users, and does far better. The plugin rejects only a first call, and does best.
 #
 # The plugin is in Python:
 #   stormglass sweep experiments/overload.yaml --plugin 'sunk_work=python3 plugins/sunk_work.py'

@@ -4,8 +4,8 @@
 # one thing: no breaker; no second attempt; a timeout so short that it also ends slow but successful charges
 # (`hasty`); or the order is accepted without payment, which is charged later.
 #
-# Only `charge later` meets the SLOs, and it leaves 14 % of the orders to be charged afterwards. `hasty` has the lowest p99,
-# but loses the most orders.
+# Only `charge later` meets the SLOs, and it leaves some of the orders to be charged afterwards. `hasty` has
+# the lowest p99, but loses the most orders.
 #
 # Compare each with `shipped`, run by run: all see the same requests with the same demands.
 # notebooks/policy_comparison.ipynb does that.

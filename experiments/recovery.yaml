@@ -1,8 +1,8 @@
 # Where does the database of models/metastable.yaml recover from its pause? Load × attempts × queue discipline.
 #
-# With `fifo`, the database keeps serving requests whose callers have given up. It recovers only while load × attempts stays
-# below its capacity of 300 req/s: never from 160 req/s on with two attempts, and never from 120 req/s on with three. With
-# `lifo` it serves fresh requests first, and with `codel` it drops stale ones. Both recover within seconds at every load.
+# With `fifo`, the database keeps serving requests whose callers have given up. It recovers only while load ×
+# attempts stays below its capacity of 300 req/s: that is 150 req/s with two attempts, and 100 req/s with three.
+# With `lifo` it serves fresh requests first, and with `codel` it drops stale ones. Both recover at every load.
 #
 # The rows with `fifo` come last. recovery.png shows the whole table as a map.
 name: recovery

@@ -1,10 +1,10 @@
 # Eureka, Consul and Kubernetes through a crash and a rolling restart.
 #
-# The crash takes only the process (`refuse`), or its whole machine (`blackhole`). Callers notice either after about 6 s with
-# Consul, and after 4 minutes with Eureka. Kubernetes needs half a second for a process, but 50 s for a machine.
+# The crash takes only the process (`refuse`), or its whole machine (`blackhole`). With Consul, callers notice either within
+# seconds, and with Eureka after minutes. Kubernetes is the fastest for a process, but slower than Consul for a machine.
 #
-# With a `pre_stop` of 95 s the restart loses no request, so the difference between the two values is what the restart costs:
-# 1.9 points of availability with Eureka, and nothing with the others.
+# With a `pre_stop` of 95 s the restart loses no request, so the difference between the two values is what
+# the restart costs: it lowers the availability with Eureka, but not with the others.
 name: registries
 model: ../models/registries.yaml
 vary:

@@ -3,9 +3,9 @@
 # budget is 100 %, there is no breaker and no bounded queue in front of payment, and orders hold no worker while they wait.
 #
 # Here, two are too many. Each retry repeats everything below it, including the order's own second attempt at payment, and
-# every charge that has timed out is still computed. So a second attempt lowers availability at every load. From 250 req/s on,
-# it falls to 43 %, because the shop does not recover in the minute and a half after payment is fast again. At 400 req/s,
-# it does not recover even in a run of 15 minutes (a metastable failure: Bronson et al., HotOS 2021). No number of attempts meets the SLOs.
+# every charge that has timed out is still computed. So a second attempt lowers availability at every load. At the higher
+# loads, the shop does not recover in the minute and a half after payment is fast again. At 400 req/s, it does not recover
+# even in a run of 15 minutes (a metastable failure: Bronson et al., HotOS 2021). No number of attempts meets the SLOs.
 name: retry-storm
 model: ../models/checkout.yaml
 set:

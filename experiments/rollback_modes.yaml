@@ -1,8 +1,8 @@
 # How a bad version is rolled back (not at all, by a person, or automatically), for three ways to deploy it.
 #
-# Without a rollback, about 3,100 to 3,300 orders end corrupt. Either kind of rollback repairs them all, and the difference is
-# time: 45 s automatically, and 5 to 6 minutes with a person, who needs over 3 minutes to react. The p99 delay of payments
-# grows with it, from 37 s to about 5 minutes. The way to deploy matters little here: the detector needs about 11 s with each.
+# Without a rollback, the faulty version goes on corrupting orders. Either kind of rollback repairs them
+# all, and the difference is time: a person needs minutes to react, and payments are delayed for that much
+# longer. The way to deploy matters little here, because the detector needs about as long with each.
 name: rollback_modes
 model: ../models/order_rollback.yaml
 vary:

@@ -1,11 +1,11 @@
 # One order, four protocols: two-phase commit in parallel and as XA, a saga (steps that are compensated), and
 # TCC (reservations that expire). One of two coordinators is down for a minute, and later one participant for 10 s.
 #
-# The saga commits the most orders: 94 %, against 92 % to 93 %. It gives up isolation for that. About 2,700 times in a run,
-# a request uses data that may still be undone (an anomaly), and orders stay half done until their coordinator is back.
-# Two-phase commit and XA have no anomalies, but participants stay in doubt, with their keys locked, for tens of seconds.
-# TCC limits both times to the 10 s of a reservation, and has no anomalies here: the other instance of the
-# crashed participant confirms its reservations in time. docs/model/data.md describes the protocols.
+# The saga commits the most orders, but gives up isolation for that: requests use data that may still be
+# undone (an anomaly), and orders stay half done until their coordinator is back. Two-phase commit and XA
+# have no anomalies, but participants stay in doubt, with their keys locked, until the crashed instance is
+# back. TCC limits both times to the 10 s of a reservation, and has no anomalies here: the other instance of
+# the crashed participant confirms its reservations in time. docs/model/data.md describes the protocols.
 name: transactions
 model: ../models/saga.yaml
 # No protocol meets the model's availability SLO through both crashes, so it cannot choose between them.

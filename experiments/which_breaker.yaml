@@ -1,10 +1,10 @@
 # The same slow callee behind no circuit breaker, and behind seven:
 # three libraries' defaults, and two settings of our own, each with our breaker and with that of the crate `failsafe`.
 #
-# Only the two that open after five failures in a row meet the SLOs. How fast a breaker opens decides the p99 of `bystanders`,
-# which never need the callee: 32 ms and 90 ms with those two, but 550 ms or more with a time window, which must first fill
-# with slow failures. How long it stays open decides the availability of `users`: 55 % with Resilience4j, whose second minute
-# mostly falls after the fault, and about 73 % with the other breakers.
+# Only the two that open after five failures in a row meet the SLOs. How fast a breaker opens decides the p99
+# of `bystanders`, which never need the callee: it is far higher with a time window, which must first fill
+# with slow failures. How long it stays open decides the availability of `users`: it is lowest with
+# Resilience4j, whose second minute mostly falls after the fault, and about the same with all other breakers.
 #
 # The last column is the share of the callee's work whose caller had already given up. plugins/README.md says where failsafe
 # departs from its own settings.

@@ -1,14 +1,14 @@
 # A config change sets the catalogue's workers from sixteen to one: a value meant for another setting.
 # Instances poll the configuration centre every twenty seconds, each at its own moment, so for a while some
-# have the new value and some the old one. The rollback takes as long as the rollout.
+# have the new value and some the old one. A rollback is automatic.
 #
 # What it shows: the instances that already have the new value become slow, and their latency starts the
 # rollback before all have it. The rollback spreads by the same polls. Faster polls spread the error faster,
 # and its correction, too.
 #
-# In the scenario `canary`, only one instance gets the value, and the alarm keeps it from the others. That saves
-# little beside an automatic rollback, as the polls are stages of a kind. While a person takes minutes to roll
-# back, it saves three quarters of the failures.
+# With the option `canary`, only one instance gets the value, and the alarm keeps it from the others. That
+# saves little beside an automatic rollback, as the polls are stages of a kind. While a person takes minutes
+# to roll back, it saves most of the failures.
 #
 # The numbers are plausible, not measured.
 #

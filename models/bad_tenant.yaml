@@ -2,9 +2,9 @@
 # workers busy; there are 32. Each customer may use two instances, drawn for it (shuffle sharding), and retries at the
 # other one.
 #
-# What it shows: the flood stays on two instances. Of the 28 pairs of instances, one is the same as the bad tenant's, so
-# one customer in 28 is hurt (3.6 %). Without the retry, so is every customer that shares one instance with it: 13 in
-# 28. Without shards, all are. A fair queue protects everyone: a customer waits for at most one more export.
+# What it shows: the flood stays on two instances. Of the 28 pairs of instances, one is the same as the bad tenant's,
+# so one customer in 28 is hurt (3.6 %). Without the retry, so is every customer that shares one instance with it.
+# Without shards, nearly all are. A fair queue protects everyone: a customer waits for at most one more export.
 #
 # The numbers are invented. Each replication draws the shards anew.
 #

@@ -1,8 +1,8 @@
 # A bookshop on virtual machines, with prices: the model for a capacity review.
 #
-# What it shows: 40 pages a second keep 2.4 cores of `web` busy, 1.2 of `search`, and 1.0 of the database's 2. Any one
-# instance may fail today. As the load grows, the services fill one after the other, and a seasonal peak needs more of
-# each for a month. All values are made up.
+# What it shows: 40 pages a second keep 2.4 cores of `web` busy, 1.2 of `search`, and 1.0 of the database's
+# 2. At today's load, `web` and `search` can each do without an instance. As the load grows, the database is
+# the first to run out of cores, then `web`, and then `search`. All values are made up.
 #
 # Try
 #   stormglass run models/bookshop.yaml --load 2x

@@ -1,13 +1,13 @@
 # Caches protect a database, until all of them are empty at once. A catalogue has four instances, and each
-# caches up to half of its twenty thousand articles, so seven lookups in eight hit the cache. The database
-# gets the rest: about 100 reads a second by day, a quarter of the 400 that it can serve. At 6 m all instances
-# of the catalogue restart at the same time, with empty caches.
+# caches up to half of its twenty thousand articles, so most lookups hit the cache. The database gets the
+# rest, which is well below the 400 reads a second that it can serve. At 6 m all instances of the catalogue
+# restart at the same time, with empty caches.
 #
-# What it shows: a metastable failure. The database now gets more than twice what it can serve, and its queue
-# is full within two seconds. From then on a read waits 2.5 s, but callers give up after 300 ms. So nearly all
-# of the database's work is wasted, and a response that comes too late fills no cache. The caches stay cold and
-# the database stays overloaded, long after the restart. Four requests in ten succeed, from what little
-# the caches hold.
+# What it shows: a metastable failure. The database now gets far more than it can serve, and its queue soon
+# fills up. From then on a read waits 2.5 s, but callers give up after 300 ms. So nearly all of the
+# database's work is wasted, and a response that comes too late fills no cache. The caches stay cold and the
+# database stays overloaded, long after the restart. The requests that still succeed are served from what
+# little the caches hold.
 #
 # It does not happen when the caches can warm up: with fewer requests than the database can serve by itself,
 # when one instance is restarted at a time, or when the database only accepts what it can serve in time.

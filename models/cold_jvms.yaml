@@ -2,14 +2,14 @@
 # ones, within 40 s. A new one is ready after 20 s, but its code is cold: it works five times as slowly at first, and
 # needs two minutes to reach its full speed.
 #
-# What it shows: ready is not warm. The rolling update is over after 40 s, and nothing but cold instances is left. They
-# cannot keep up with the load, so their queues grow. Callers give up after 2 s, the JVMs serve these requests
-# all the same, and one request in ten of the whole run fails: 28,000.
+# What it shows: ready is not warm. The rolling update is over after 40 s, and nothing but cold instances is
+# left. They cannot keep up with the load, so their queues grow. Callers give up after 2 s, the JVMs serve
+# these requests all the same, and one request in ten of the whole run fails.
 #
-# Neither remedy is enough alone. A balancer with a slow start spares new instances, but only where old ones are left to
-# do the work (23,000 fail). One instance at a time, each 90 s after the one before, leaves enough warm ones, but each
-# new one gets its eighth of the requests at once, which is too much for it (21,000 fail). Both together lose none, and
-# take 15 minutes.
+# Neither remedy is enough alone. A balancer with a slow start spares new instances, but only where old ones
+# are left to do the work. One instance at a time, each 90 s after the one before, leaves enough warm ones,
+# but each new one gets its eighth of the requests at once, which is too much for it. Both together meet the
+# SLOs, but the update then takes much longer.
 #
 # The numbers are plausible, not measured.
 #

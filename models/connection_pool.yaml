@@ -2,10 +2,10 @@
 # each order holds a connection for two queries. The database gets most done with 31 queries at a time; with more, they
 # slow each other down (`contention`).
 #
-# What it shows: 8 connections for each instance are enough, and few orders wait for one. A pool of 100 does as well
-# until the database is five times slower for 5 s. Then 400 queries run at the same time, the database gets less done
-# than comes in, and it stays so after the fault: nearly all orders fail until the end. With 8 connections the shop
-# recovers within two seconds.
+# What it shows: 8 connections for each instance are enough. A pool of 100 does as well until the database
+# is five times slower for 5 s. Then 400 queries run at the same time, the database gets less done than
+# comes in, and it stays so after the fault: nearly all orders fail until the end. With 8 connections the
+# shop recovers as soon as the database is fast again.
 #
 # The numbers are made up. HikariCP's page "About Pool Sizing" reports that a smaller pool was faster with an
 # Oracle database: https://github.com/brettwooldridge/HikariCP/wiki/About-Pool-Sizing

@@ -3,10 +3,10 @@
 # Two reports use 160 of the 200 ms of core time that one period allows; when a third comes, all threads stand still
 # until the next.
 #
-# What it shows: most reports take 10 ms, as without a limit, but the p99 is 90 ms. Utilization does not explain it. The
-# periods in which the limit was reached do: `quota.throttled` here, `container_cpu_cfs_throttled_periods_total` in
-# Kubernetes. With a limit of 4 cores the p99 is 10 ms. A shorter period does not help: the wait is then spread over all
-# reports. The numbers are made up.
+# What it shows: most reports take 10 ms, as without a limit, but the p99 is 90 ms. Utilization does not
+# explain it. The periods in which the limit was reached do: `quota.throttled` here,
+# `container_cpu_cfs_throttled_periods_total` in Kubernetes. With a limit of 4 cores the slow tail is gone.
+# A shorter period does not help: the wait is then spread over most reports. The numbers are made up.
 #
 # Try
 #   stormglass run models/cpu_limits.yaml --set services.reports.cores=4

@@ -3,10 +3,10 @@
 #
 # What it shows: how long callers take to notice, and what that costs.
 # - At 10 m node a-8 crashes, and with it one of eight instances of each service. Gossip declares it dead
-#   within seconds. With leases it takes three to five minutes, in which every eighth call goes to the dead
-#   instance: the last lease lives for 180 s (Eureka counts its 90 s twice), then until the next eviction,
-#   which runs once a minute, then until the registry updates the list that it hands out, and then until each
-#   caller's next fetch. A retry hides most of it, at the price of more calls.
+#   within seconds. With leases it takes minutes, in which every eighth call goes to the dead instance: the
+#   last lease lives for 180 s (Eureka counts its 90 s twice), then until the next eviction, which runs once
+#   a minute, then until the registry updates the list that it hands out, and then until each caller's next
+#   fetch. A retry hides most of it, at the price of more calls.
 # - At 25 m both registries are down for 2 m. That alone does no harm, as callers keep their lists. But node
 #   a-7 crashes at 26 m, when no registry can notice it. The registries come back empty and send no list for
 #   five minutes, so that all live instances can register again. The first list after that is without the dead

@@ -1,11 +1,11 @@
 # A managed database fails over. Six pods keep ten connections each. At 2 m the primary crashes; it is back after 25 s,
 # but read-only, and after 30 s the standby is promoted and gets the name.
 #
-# What it shows: the failover takes half a minute, but writes fail for ten minutes. The crash closes all connections.
-# Those that a pod opens before it has looked up the new address go to the old primary, and stay there for their
-# lifetime. A shorter TTL only helps as far as it closes that gap: here the old primary is back before the promotion, so
-# even a TTL of 0 leaves connections on it. A shorter lifetime ends the failures sooner. A pool that closes its
-# connections on the error recovers within the TTL, whatever their lifetime.
+# What it shows: the failover takes half a minute, but writes fail for much longer. The crash closes all
+# connections. Those that a pod opens before it has looked up the new address go to the old primary, and stay
+# there for their lifetime. A shorter TTL only helps as far as it closes that gap: here the old primary is
+# back before the promotion, so even a TTL of 0 leaves connections on it. A shorter lifetime ends the failures
+# sooner. A pool that closes its connections on the error recovers soonest, even with a long lifetime.
 #
 # The numbers are invented.
 #

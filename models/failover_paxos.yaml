@@ -3,10 +3,10 @@
 #
 # What it shows: a failover without an election timeout; the heartbeat is the only timing to tune. Replicas
 # notice after two to three heartbeats that the leader is missing, and the one with the highest ballot leads
-# after one more exchange. There is no leader for about 140 ms; with Raft's timeouts it is 200 ms. A replica
-# that returns may take over within milliseconds; payments then wait until it has caught up. If the leader
-# itself is cut off, the payments that it has accepted wait for their timeout, with either protocol. There are
-# no leases: with `reads: leader` every read would go through the log.
+# after one more exchange. There is no leader for at most 200 ms, which is less than with Raft's timeouts. A
+# replica that returns may take over at once; payments then wait until it has caught up. If the leader
+# itself is cut off, the payments that it has accepted wait for their timeout, with either protocol. There
+# are no leases: with `reads: leader` every read would go through the log.
 #
 # The numbers are those of failover_raft.yaml: plausible, not measured.
 #

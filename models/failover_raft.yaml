@@ -2,10 +2,10 @@
 # of payments, for 15 s; at 120 s `ledger-2` is cut off from its peers for 20 s, while callers still reach it.
 #
 # What it shows:
-# - After the crash there is no leader for about 200 ms, the time of an election. Payments that reach
-#   the dead replica are retried. Those that arrive during the election wait at the other replicas and go on with
-#   the new leader. Without this buffer they would fail at once, and their retry would come before there is a
-#   leader.
+# - After the crash there is no leader for a fraction of a second, the time of an election. Payments that
+#   reach the dead replica are retried. Those that arrive during the election wait at the other replicas and
+#   go on with the new leader. Without this buffer they would fail at once, and their retries could come
+#   before there is a leader.
 # - Reads go to any replica, so a few meet the dead one three times before its health check fails. The replica
 #   that is cut off responds with data that is up to 20 s old, which `run` shows as stale reads.
 # - While it is cut off, that replica keeps raising its term. When it returns, the higher term deposes a

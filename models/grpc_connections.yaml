@@ -2,11 +2,11 @@
 # balancer, such as a Kubernetes Service, chooses an instance for the connection, and all requests follow it. At 6 m the
 # load doubles, and the autoscaler adds instances.
 #
-# What it shows: new instances get no load until connections age. The four old ones stay overloaded, and six requests in
-# ten fail, while the new ones idle. The autoscaler does not help: it uses the mean of all instances, which the idle
-# ones keep at its target. Servers close connections after five minutes (MAX_CONNECTION_AGE). Those made at the start
-# end at about 5 m, before there is anything new, and their successors at about 10 m: only then do requests reach the
-# new instances, and most failures stop.
+# What it shows: new instances get no load until connections age. The four old ones stay overloaded, and
+# many requests fail, while the new ones idle. The autoscaler does not help: it uses the mean of all
+# instances, which the idle ones keep at its target. Servers close connections after five minutes
+# (MAX_CONNECTION_AGE). Those made at the start end at about 5 m, before there is anything new, and their
+# successors at about 10 m: only then do requests reach the new instances, and most failures stop.
 #
 # The numbers are invented. By default, gRPC has no MAX_CONNECTION_AGE, and connections never end. A short one helps
 # sooner, but forty connections never spread evenly, and some instances are overloaded by chance. A balancer that

@@ -1,8 +1,8 @@
 # Google Online Boutique under real arrivals: a football match that goes to penalties.
 #
 # What it shows: eleven services under the load of one hour of the 1998 World Cup web site, minute by minute
-# (data/README.md says which hour and why): 103,000 pages and 1.6 million calls. The SLOs hold for every
-# page, also at the peak.
+# (data/README.md says which hour and why). The shop has enough headroom for the peak, and every page meets
+# its SLOs.
 #
 # Facts
 # - Services, edges and pages: github.com/GoogleCloudPlatform/microservices-demo, Apache-2.0, commit 34ffea9,
@@ -28,9 +28,9 @@
 # - Mix of items in the cart: as the carts in the trace (0 to 5).
 # - For comparison, medians of whole pages in the trace, at a quarter of this load: home 451 ms, product 117
 #   ms, checkout 322 ms. Delays are independent here; in the trace they come in bursts.
-# The measured times include any wait for a CPU, so there are enough workers to add little to that: at the
-# peak (36 pages a second) no service is busier than 30 %.
-# Zones, discovery and SLOs are ours: a Kubernetes cluster over three zones.
+# The measured times include any wait for a CPU, so the model has enough workers to add little queueing
+# delay of its own, even at the peak of the load. Zones, discovery and SLOs are ours: a Kubernetes cluster
+# over three zones.
 #
 # Try
 #   stormglass size models/online_boutique.yaml --load 5x

@@ -3,8 +3,8 @@
 # one in twenty of the others wrongly.
 #
 # What it shows: the steps of a rollback, and what happens to the orders.
-# - The rolling update replaces one of three instances at a time. At first most charges still go to the old
-#   version, so the detector sees few errors.
+# - The rolling update replaces one of three instances at a time. The detector watches only the new
+#   instances, so it raises the alarm before the second one is replaced.
 # - The rollback stops the queues, restores the ledger to its state before the change (which undoes all
 #   charges made since, also the right ones), puts the old version of payment back, probes it, and replays
 #   the charges.

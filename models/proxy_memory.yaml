@@ -1,11 +1,11 @@
 # A proxy buffers 1 MiB for each request. One route in five leads to `reports`, which stalls for a minute at 1 m; the
 # others lead to `shop`, which stays healthy.
 #
-# What it shows: an asynchronous proxy never runs out of workers, so it runs out of memory. Each instance has room for
-# (512 − 112) ÷ 1 = 400 requests and gets 20/s for `reports`, so it is killed 20 s after the stall begins, with all its
-# requests. The first restart is immediate, the second waits 10 s, and meanwhile requests for `shop` fail, too. The proxy
-# survives any stall if rate × timeout stays below its room: here with a timeout below 20 s. A bulkhead does the same at
-# any rate.
+# What it shows: an asynchronous proxy never runs out of workers, so it runs out of memory. Each instance has
+# room for (512 − 112) ÷ 1 = 400 requests and gets 20/s for `reports`, so it is killed about 20 s after the
+# stall begins, with all its requests. The first restart is immediate, the second waits 10 s, and meanwhile
+# requests for `shop` fail, too. The proxy survives any stall if rate × timeout stays below its room, with a
+# margin for random arrivals: here with a timeout of 15 s. A bulkhead does the same at any rate.
 #
 # The numbers are invented.
 #

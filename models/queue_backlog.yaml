@@ -6,8 +6,8 @@
 # newsletter. Twice the workers need a fifth of the time:
 # 12,000 ÷ 83.3/s are 2.4 minutes.
 #
-# An autoscaler that follows the backlog, as KEDA's do, adds instances until it is gone, in less than two minutes. With
-# `expire_after`, old mails are dropped instead. The numbers are made up.
+# An autoscaler that follows the backlog, as KEDA's do, adds instances until it is gone, and so is faster
+# still. With `expire_after`, old mails are dropped instead. The numbers are made up.
 #
 # Try
 #   stormglass run models/queue_backlog.yaml --set services.mailer.instances=8

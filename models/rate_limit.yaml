@@ -4,7 +4,7 @@
 # What it shows: a rate limit fails the crawler's extra requests at once, so that the buyers' succeed. Without it, the database's
 # queue fills with queries whose callers have given up, and buyers fail too.
 #
-# In the scenario `governor`, that crate's own code decides about every call, under the simulated clock. The result is the same.
+# With the option `governor`, that crate's own code decides about every call, and the result is the same.
 #
 # The numbers are plausible, not measured.
 #

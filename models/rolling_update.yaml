@@ -1,11 +1,11 @@
 # A shop behind a load balancer gets a new version while 400 requests a second arrive: a rolling update that starts
 # new instances beside the old ones. How long must an old instance go on serving after it was told to stop?
 #
-# What it shows: longer than the slowest caller needs to learn of it. Kubernetes tells an instance to stop, and at the
-# same time tells the ten load balancers to drop it from their endpoints. They act on that after 100 ms to 2 s,
-# and until then send requests to an instance that refuses them. Without a pre-stop delay 309 requests fail in the
-# eight restarts, with 1 s 63, and with 2.1 s none. More instances that are ready do not help, and
-# neither does a longer `grace`: it only completes requests that were accepted before.
+# What it shows: longer than the slowest caller needs to learn of it. Kubernetes tells an instance to stop, and
+# at the same time tells the ten load balancers to drop it from their endpoints. They act on that after 100 ms
+# to 2 s, and until then send requests to an instance that refuses them. Without a pre-stop delay, requests
+# fail in each of the restarts. With 1 s fewer do, and with more than 2 s none. More instances that are ready
+# do not help, and neither does a longer `grace`: it only completes requests that were accepted before.
 #
 # The numbers are plausible, not measured.
 #

@@ -9,8 +9,8 @@
 # inventory and payment show half-done orders.
 #
 # The numbers are plausible, not measured: there are 20 000 items, some much more popular than others; a card
-# is charged in 20 ms, one in a hundred takes 120 ms; one in fifty is declined; a write to the log takes 2 ms.
-# Requests to a dead instance fail at once and are retried; within three attempts, nine of ten reach the other
+# is charged in 20 ms, one in a hundred takes 120 ms; one in fifty is declined; a write to the log takes
+# 2 ms. Requests to a dead instance fail at once and are retried; within three attempts, most reach the other
 # one. Nothing retries the calls to inventory-1, so its short crash fails more requests than that of order-1.
 #
 # Try

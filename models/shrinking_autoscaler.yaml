@@ -6,9 +6,9 @@
 # autoscaler removes two of the four instances, with their threads, and five requests in six are refused until the tax
 # service has recovered.
 #
-# The autoscaler needs a metric that rises while requests wait, beside the CPU. With `queue_length` it adds instances
-# until there are enough threads: 95 % of the requests succeed instead of 49 %. It is better not to wait: with a timeout
-# of 200 ms and a fallback, the four instances are enough.
+# The autoscaler needs a metric that rises while requests wait, beside the CPU. With `queue_length` it adds
+# instances until there are enough threads: most requests of the run succeed, instead of half of them. It is
+# better not to wait: with a timeout of 200 ms and a fallback, the four instances are enough.
 #
 # The numbers: 100/s × 20 ms keep 2 of 4 cores busy, which is the target. 64 threads ÷ 2.02 s are 32 requests a second,
 # which keep 0.63 cores busy: at the target that needs 1.3 instances, rounded up to 2.

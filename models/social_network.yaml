@@ -1,8 +1,8 @@
 # DeathStarBench's social network: deep fan-out, caches in front of databases, one slow database.
 #
-# What it shows: 23 services and 32 edges; a new post calls four services, and through them thirteen more. At
-# 1 m the posts' database becomes five times slower for 20 s and can no longer keep up. The cache in front of
-# it serves nine reads in ten, but those that miss it hold the workers of the timelines, so their other
+# What it shows: 23 services and 32 edges; a new post calls seven services, and through them many more. At
+# 1 m the posts' database becomes five times slower for 20 s and can no longer keep up. The cache in front
+# of it serves nine reads in ten, but those that miss it hold the workers of the timelines, so their other
 # reads wait, too. A new post must be stored, and waits for seconds.
 #
 # Facts

@@ -4,10 +4,10 @@
 # bounded. For half of the run the database takes three times as long, so that it serves 2,667 queries a second
 # where 5,600 are asked for.
 #
-# What it shows: the database could still serve 48 % of the requests, but only 14 % succeed. A full queue of
-# the database is a wait of 75 ms, and its callers give up after 50 ms, so it works for callers that have gone.
-# Each tier retries, and the breakers open and close all the time. A short queue and a plain timeout let 46 %
-# through; neither of the two helps alone.
+# What it shows: the database could still serve 48 % of the requests, but far fewer succeed. A full queue of
+# the database is a wait of 75 ms, and its callers give up after 50 ms, so it works for callers that have
+# gone. Each tier retries, and the breakers open and close all the time. A short queue and a plain timeout
+# let through nearly all that it can serve; neither of the two helps alone.
 #
 # The programs in benches/peers simulate the same system on other engines, and agree with this model on its
 # availability and its attempts per call.

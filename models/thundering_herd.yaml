@@ -2,11 +2,11 @@
 # requests a second from their caches. A page takes half a second to render, and the renderer does 100 a second. At 40 s
 # all instances are restarted, with empty caches.
 #
-# What it shows: until the first copy of a page is ready, each request for it has it rendered once more. 4,000 such
-# jobs wait at the renderer, most of them for pages that the caches have by then, and requests for the other pages time
-# out for half a minute. With `coalesce`, one request for each page and instance has it rendered, and the others wait for its
-# response: 200 jobs wait, and failures end after 2 s. Go's `singleflight`, Varnish and nginx (`proxy_cache_lock`) do this.
-# The numbers are made up.
+# What it shows: until the first copy of a page is ready, each request for it has it rendered once more.
+# These jobs pile up at the renderer, most of them for pages that the caches have by then, and requests for
+# the other pages time out long after the restart. With `coalesce`, one request for each page and instance
+# has it rendered, and the others wait for its response: the queue stays short, and the failures soon end.
+# Go's `singleflight`, Varnish and nginx (`proxy_cache_lock`) do this. The numbers are made up.
 #
 # Try
 #   stormglass run models/thundering_herd.yaml --set services.site.endpoints.page.0.cache.coalesce=true

@@ -1,11 +1,11 @@
 # TrainTicket: 37 services, 92 edges, and the minute in which the holiday tickets go on sale.
 #
-# What it shows: a gridlock that outlasts its cause. One search asks for seats train by train, with more than
-# twenty calls for one response, and the seat service calls the travel service back. Handlers are blocking: a
-# worker waits while its calls run. At 5 m searches rise fourfold for a minute. Then all workers of the travel
-# service wait for seats, and all workers of the seat service wait for travel, whose queue is full of more
-# searches. Travel is unresponsive, during the rush and after it, and bookings, food and plans fail with it.
-# Before the rush no service was busier than half.
+# What it shows: a gridlock that outlasts its cause. One search asks for seats train by train, with more
+# than twenty calls for one response, and the seat service calls the travel service back. Handlers are
+# blocking: a worker waits while its calls run. At 5 m searches rise fourfold for a minute. Then all workers
+# of the travel service wait for seats, and all workers of the seat service wait for travel, whose queue is
+# full of more searches. Travel is unresponsive, during the rush and after it, and bookings, food and plans
+# fail with it. Before the rush, every service had plenty of headroom.
 #
 # Facts
 # - Services and edges: github.com/FudanSELab/train-ticket, Apache-2.0, commit 813dd01: every http://ts-*
@@ -23,9 +23,9 @@
 # - Rates: seventy times the trace's, operation by operation, where it has them (22 and 14 searches, 8 logins,
 #   8 food, 8 bookings, 3 payments, 8 at the gate, in 60 s), rounded. Plans, cancellations, rebookings,
 #   parcels and administration are not in the trace: assumed, and rare.
-# An instance has few workers, 16 (Tomcat's default is 200), so that before the rush no service is busier than
-# half. Timeouts and retries are ours.
-# Zones, discovery and SLOs are ours: a Kubernetes cluster over three zones.
+# An instance has few workers, 16 (Tomcat's default is 200), which is enough for the load before the rush,
+# but not for the rush. Timeouts and retries are ours. Zones, discovery and SLOs are ours: a Kubernetes
+# cluster over three zones.
 #
 # Try
 #   stormglass size models/train_ticket.yaml --calm --survive zone              # takes minutes
@@ -42,7 +42,7 @@ slo:
   degraded: 2%
   latency: {p50: 600ms, p99: 2s}
   workloads:
-    plan: {latency: {p50: 2s, p99: 4s}}           # takes 1.2 s without faults
+    plan: {latency: {p50: 2s, p99: 4s}}           # slow even without faults
 
 zones: {a: {nodes: 3}, b: {nodes: 3}, c: {nodes: 3}}
 

@@ -2,19 +2,19 @@
 # that coordinates half of the orders crashes for a minute.
 #
 # What it shows: two-phase commit blocks.
-# - Without faults a participant is in doubt for a few milliseconds: while its vote and the decision are on
-#   their way and the slower participant is still at work.
+# - Without faults a participant is in doubt only briefly: while its vote and the decision are on their way
+#   and the slower participant is still at work.
 # - Transactions that order-1 had not decided when it crashed are aborted, but only order-1 can say so. For a
 #   minute the participants that have voted keep their keys locked, and every other order for the same item or
 #   card is aborted. Only the coordinator's return ends this: all participants are in doubt, so it does not
 #   help that they ask each other (`cooperative`).
-# - At 4 m inventory-1 crashes for three seconds, which fails about as many orders. When it returns, it finds
-#   its prepared transactions in its log and asks for the decisions, so no key stays locked.
+# - At 4 m inventory-1 crashes for three seconds, and the orders that need it fail. When it returns, it
+#   finds its prepared transactions in its log and asks for the decisions, so no key stays locked.
 #
-# The numbers are plausible, not measured: there are 20 000 items, some much more popular than others; a card
-# is charged in 20 ms, one in a hundred takes 120 ms; a write to the log takes 2 ms. Requests to a dead
-# instance fail at once and are retried, until its health check fails. Even without faults, one order in thirty finds its
-# item or card locked.
+# The numbers are plausible, not measured: there are 20 000 items, some much more popular than others; a
+# card is charged in 20 ms, one in a hundred takes 120 ms; a write to the log takes 2 ms. Requests to a dead
+# instance fail at once and are retried, until its health check fails. Even without faults, some orders find
+# their item or card locked.
 #
 # Try
 #   stormglass run models/two_phase_commit.yaml --set faults.0.for=5s
@@ -22,7 +22,7 @@
 #       # an order waits for a locked key until prepare_timeout, and is then aborted
 #   stormglass run models/two_phase_commit.yaml --set services.order.endpoints.create.1.transaction.keys.zipf=0
 #   stormglass run models/two_phase_commit.yaml --set services.order.endpoints.create.1.transaction.coordinator=payment
-#       # one more message and delay each way; an order survives the crash of its coordinator, and waits for it
+#       # one more message each way; the crash of order-1 then leaves nothing in doubt
 name: two_phase_commit
 run: {duration: 5m, warmup: 30s, seed: 7}
 slo: {availability: 99%, latency: {p99: 300ms}}

@@ -6,15 +6,15 @@
 # holds one of the caller's 32 workers for half a second. Without a breaker all of them are soon held, and
 # `bystanders`, which never need the callee, are refused. A breaker that opens frees the workers. The sooner
 # it opens, the fewer bystanders notice. The longer it stays open, the longer `users` are refused though the
-# callee works again: Resilience4j's defaults probe after 60 s, so a fault that ends at 2 m 10 s ends for
-# `users` at 3 m 1 s.
+# callee works again: Resilience4j's defaults probe after 60 s, so `users` are still refused long after the
+# fault has ended.
 #
-# The fault takes 26 % of the measured time (70 s of 270 s), and requests to the callee are lost then under
-# any breaker. An availability SLO of 72 % leaves two points for what the breaker itself costs.
+# The fault takes 26 % of the measured time (70 s of 270 s), and nearly all requests to the callee are lost
+# then under any breaker. An availability SLO of 72 % leaves two points for what the breaker itself costs.
 #
-# The numbers are plausible, not measured: a lognormal of 20 ms with a tail for the callee, which is a quarter
-# busy without the fault, and exponential bookkeeping in the caller. The callee's queue is practically
-# unbounded, and like most servers it also processes requests whose caller has given up.
+# The numbers are plausible, not measured: a lognormal of 20 ms with a tail for the callee, which has plenty
+# of headroom without the fault, and exponential bookkeeping in the caller. The callee's queue is
+# practically unbounded, and like most servers it also processes requests whose caller has given up.
 #
 # Try
 #   stormglass compare models/which_breaker.yaml                     # the options below, side by side
