@@ -39,6 +39,26 @@ fn each(settings: &Value, path: &str) -> Value {
     all.map(|it| it["settings"][path].clone()).collect()
 }
 
+/// With the option, each request would take longer than the SLO allows, however many instances there are.
+#[test]
+fn an_option_of_a_decision_is_no_condition_that_must_be_met() {
+    let decision = "decisions: {code: {question: 'Which code?', options: {slow: {run.work: 3}}}}";
+    let found = tune(&format!("{EVEN}{decision}"), INSTANCES, FEWEST);
+    assert_eq!(found["settings"], json!({"services.api.instances": 3}));
+}
+
+#[test]
+fn a_goal_that_is_a_metric_has_one_row() {
+    let found = tune(
+        &EVEN.replace("instances: 8", "instances: 2"),
+        INSTANCES,
+        "--minimize users.latency.p99",
+    );
+    let rows = found["consequences"]["rows"].as_array().unwrap().iter();
+    let of_goal = rows.filter(|row| row["metric"] == "users.latency.p99");
+    assert_eq!(of_goal.count(), 1);
+}
+
 #[test]
 fn the_least_load_that_meets_both_objectives_and_its_ties() {
     let space = "set: {run.duration: 22s}\n\

@@ -389,8 +389,16 @@ impl<'a> Field<'a> {
         let mut costs = Contender::of(Vec::new(), &cases).costs();
         costs.retain(|cost| self.problem.goals.iter().all(|it| it.name != cost.metric));
         all.extend(costs);
+        let is_single_case = cases.len() == 1;
         for (at, variant) in cases.into_iter().enumerate() {
-            all.extend(variant.readings(at, variant.compliance().as_ref(), &[]));
+            for mut reading in variant.readings(at, variant.compliance().as_ref(), &[]) {
+                // In a single case, a goal that is one of its metrics would have the same row twice.
+                let is_same = |goal: &mut Reading| is_single_case && goal.metric == reading.metric;
+                if all.extract_if(.., is_same).next().is_some() {
+                    (reading.is_named, reading.negligible) = (true, 0.0);
+                }
+                all.push(reading);
+            }
         }
         all
     }

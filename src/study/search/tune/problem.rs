@@ -163,12 +163,13 @@ impl<'a> Problem<'a> {
                 && !self.has_named_goals
                 && !changes_conditions(&self.loaded.model, &scenario.model, &scenario.sets)
         });
-        let names = others.iter().map(|scenario| &scenario.name).join("`, `");
+        let others = others.iter().filter(|it| it.option_sets.is_none());
+        let names = others.map(|scenario| &scenario.name).join("`, `");
         let warning = format!("scenarios that set a tuned value are left out: `{names}`");
-        (rivals, (!others.is_empty()).then_some(warning))
+        (rivals, (!names.is_empty()).then_some(warning))
     }
 
-    /// A scenario that sets a chosen value is another setting, and no case.
+    /// A scenario that sets a chosen value is another setting, and no case. Nor is an option of a decision.
     fn add_cases(&mut self) -> Result<(), StudyError> {
         let mut scenarios = vec![(String::new(), Vec::new())];
         let stated = self.bench.template.scenarios(self.loaded);
@@ -176,7 +177,7 @@ impl<'a> Problem<'a> {
             let is_chosen = |set: &Set| set.path != "faults" && self.is_chosen(&set.path);
             if scenario.sets.iter().any(is_chosen) {
                 self.left_out.push(scenario);
-            } else {
+            } else if scenario.option_sets.is_none() {
                 scenarios.push((scenario.name, scenario.sets));
             }
         }
