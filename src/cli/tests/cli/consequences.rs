@@ -155,6 +155,19 @@ fn a_needless_failover_is_a_trade_off_whose_price_is_the_lost_writes() {
     );
 }
 
+/// Both settings lose the writes of 50 ms when the primary dies. The one that fails over sooner then takes more writes.
+#[test]
+fn the_same_harm_among_more_work_is_no_gain() {
+    let (dir, _) = compared(FAILOVER, "");
+    let lost = values(&dir, "dies", "groups.db.lost_writes", "count");
+    assert!((lost["fast"] - lost["slow"]).abs() < 0.01, "{lost:?}");
+    let lines = table(&dir, "o/consequences.csv").into_iter();
+    let of_harm = |it: &Line| it["scenario"] == "dies" && it["metric"] == "groups.db.lost_writes";
+    for line in lines.filter(of_harm) {
+        assert_eq!(number(&line, "half_width"), None, "{line:?}");
+    }
+}
+
 #[test]
 fn retries_at_every_layer_have_the_load_on_the_last_service_as_their_price() {
     let (dir, record) = compared(RETRIES, "");

@@ -150,9 +150,10 @@ impl Candidate {
             .any(|it| it.is_unrecovered() || it.verdict.is_some_and(|it| it != Verdict::Met));
         let decides = deciding
             .is_some_and(|it| (Some(it.condition), &it.metric) == (row.scenario, &row.metric));
+        let is_measured = row.cells.iter().any(|it| it.value.is_some());
         let is_asked_for = any.is_named
             || readings.iter().flatten().any(|it| it.is_needed)
-            || row.subject == Subject::Release && !any.repeats_a_row;
+            || row.subject == Subject::Release && is_measured && !any.repeats_a_row;
         Self {
             is_shown: has_miss
                 || decides
@@ -251,16 +252,20 @@ fn advantage(own: &Reading, first: &Reading) -> Option<Advantage> {
         ),
     };
     // A short timeout looks fast, because its slow requests fail.
-    let [faster, slower] = if mean > 0.0 {
+    let [better, worse] = if mean > 0.0 {
         [own, first]
     } else {
         [first, own]
     };
-    let served = faster.served.zip(slower.served);
+    let served = better.served.zip(worse.served);
     let is_by_failing = served.is_some_and(|(own, other)| other - own >= readings::NOTICED_SHARE);
+    // The same harm is a smaller share of more work.
+    let counts = better.count.zip(worse.count);
+    let is_by_more_work = own.subject == Subject::Harm
+        && counts.is_some_and(|(own, other)| other <= (1.0 + UNNOTICED) * own);
     Some(Advantage {
         mean,
-        half_width: half_width.filter(|_| !is_by_failing),
+        half_width: half_width.filter(|_| !is_by_failing && !is_by_more_work),
         tolerance,
     })
 }
