@@ -14,7 +14,7 @@ use std::path::{Path, PathBuf};
 /// New values for the model, by their paths, and the plugins that it needs.
 #[derive(clap::Args, Clone, Debug)]
 pub(crate) struct Sets {
-    /// Change a value of the model, such as `policies.browser.timeout=2s`.
+    /// Change a value of the model, such as `policies.browser.timeout=2s`, in every run of this command.
     #[arg(long = "set", value_name = "PATH=VALUE")]
     pub(crate) sets: Vec<Set>,
 

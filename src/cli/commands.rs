@@ -84,11 +84,13 @@ pub(crate) enum Command {
     Run(run::RunArgs),
     /// Find errors in model files without running them.
     ///
-    /// Prints each error with its location and a fix. Warns about settings that are valid but probably unintended.
+    /// Prints each error with its location and a fix. Warns about settings that are valid but probably unintended. To
+    /// see whether a model behaves like your real system, use `validate`.
     Check(check::CheckArgs),
-    /// Find the root cause of failures and slow requests, and fixes.
+    /// Find why a model misses its SLOs, and what fixes that.
     ///
     /// Prints the SLOs that are missed, then each incident with its trigger, its root cause and what made it worse.
+    /// It simulates only the faults that the model states. To search for faults that would hurt, use `weakest`.
     Explain(explain::ExplainArgs),
     /// Turn a result into a single HTML page.
     ///
@@ -102,15 +104,17 @@ pub(crate) enum Command {
     ///
     /// Prints where the time of each request went. Writes the traces for Jaeger and other viewers.
     Trace(trace::TraceArgs),
-    /// Compare models or settings, and tell real differences from chance.
+    /// Choose among a few settings or models that you name.
     ///
-    /// All settings get the same requests. Prints each difference with its confidence interval. With
-    /// `--under-faults`, gives a verdict on one change, for a pull request.
+    /// All get the same requests. Says which to take, what it gains and what it costs. With `--under-faults`, gives a
+    /// verdict on one change, for a pull request. For a grid of values, use `sweep`. To let stormglass search for the
+    /// values, use `tune`.
     Compare(compare::CompareArgs),
-    /// Run a model with many combinations of settings.
+    /// Measure every combination of the values that you list.
     ///
-    /// An experiment file names the settings. Writes a table with the metrics of every combination. After an
-    /// interruption, the same command continues.
+    /// An experiment file lists the values. Writes tables and figures with the metrics of every combination. After an
+    /// interruption, the same command continues. If you only want the best combination, `tune` needs fewer runs. For a
+    /// few named settings, use `compare`.
     Sweep(sweep::SweepArgs),
     /// Combine the shards of a sweep that ran on several machines.
     ///
@@ -143,10 +147,11 @@ Examples:
   stormglass size shop.yaml --survive zone
   stormglass size shop.yaml --vary services.db.workers")]
     Size(Search<api::SizeRequest>),
-    /// Find the best retries, timeouts and breakers, or other settings.
+    /// Search for the best retries, timeouts and breakers, or other values.
     ///
     /// Given a model, it changes the values of its policies until the SLOs are met. Given an experiment, it searches what
     /// that varies for the goals that you name. It confirms the result on fresh seeds, and writes a patch of the model.
+    /// To see the metrics of all combinations, use `sweep`. To choose among settings of your own, use `compare`.
     #[command(mut_arg(
         "file",
         file(
@@ -160,10 +165,11 @@ Examples:
   stormglass tune shop.yaml --minimize users.latency.p99
   stormglass tune machines-experiment.yaml --minimize cost")]
     Tune(Search<api::TuneRequest>),
-    /// Find the tipping points, and the faults that break an SLO.
+    /// Try many faults, and find the smallest that cascade or break an SLO.
     ///
     /// Tries faults, load surges, rollouts, scaling and failovers. Prints the smallest ones that cost more work than they
-    /// must, each with its root cause and a fix. Also ranks the sets of faults that break an SLO by downtime.
+    /// must, each with its root cause and a fix. Also ranks the sets of faults that break an SLO by downtime. For the
+    /// faults that the model states, use `explain`.
     #[command(mut_arg("file", file("FILE", "The model file, with SLOs under `slo`")))]
     #[command(after_help = "\
 Examples:
@@ -195,10 +201,10 @@ Examples:
   stormglass stability shop.yaml --loads 100/s,200/s,300/s --trigger 1s,10s,60s
   stormglass stability shop.yaml --for-each policies.browser.retry.attempts=1,2,3")]
     Stability(Search<api::StabilityRequest, Sets>),
-    /// Compare simulated metrics with theory and measurements.
+    /// Check simulated metrics against theory, real servers or your traces.
     ///
     /// Uses exact results of queueing theory and measurements of real servers, or traces of your own system. Prints
-    /// each metric with its error, and fails when an error is too large.
+    /// each metric with its error, and fails when an error is too large. To find mistakes in a model file, use `check`.
     Validate(validate::ValidateArgs),
     /// Estimate unknown values of a model from measurements.
     ///

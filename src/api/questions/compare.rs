@@ -25,17 +25,19 @@ request! {
     /// Compares the model with others and with changed copies of itself, ranks them, and says which to take.
     #[cfg_attr(feature = "flags", command(group(clap::ArgGroup::new("grows").args(["precision", "under_faults"]))))]
     CompareRequest with flags {
-        /// Answer this decision of the model. Without anything else to compare, all its decisions are answered.
+        /// Answer a question under the model's `decisions`, with the options and scenarios that it lists. Without anything else to
+        /// compare, all are answered.
         #[arg(value_name = "NAME", conflicts_with_all = ["setting", "under_faults"])]
         decision: Option<String>,
-        /// Compare the first model with a changed copy of itself; `;` separates several changes.
+        /// Add a setting to choose from: a copy of the first model with this change. Unlike `--set`, it leaves the other settings
+        /// alone; `;` separates several changes.
         #[arg(value_name = "[NAME:] PATH=VALUE")]
         with: Vec<Written<Variant>>,
-        /// Compare the model with this option or scenario of it, as a setting to choose from. The row without a fault is then
-        /// always there, and nothing unnamed is added.
+        /// As `--with`, for a change that the model already names as an option or a scenario. Only what you name is then
+        /// compared, and also without any fault.
         #[arg(value_name = "NAME", conflicts_with = "under_faults")]
         setting: Option<Vec<String>>,
-        /// Compare in this scenario of the model. Several, or `all`, give a table of settings by scenarios. Without `--with` or
+        /// What happens to all settings alike, such as a fault or a surge: one of the model's `scenarios`. Several, or `all`, give a table of settings by scenarios. Without `--with` or
         /// `--setting`, the scenarios that change neither faults nor load are the settings.
         #[arg(value_name = "NAME", conflicts_with = "under_faults")]
         scenario: Vec<String>,
