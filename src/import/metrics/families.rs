@@ -1,5 +1,5 @@
 //! What is known of some metrics beyond their type, unit and labels: a row for each family that counts requests, and for
-//! each fact about the platform. docs/import/metrics.md has the sources.
+//! each fact about the platform. The README of this crate has the sources.
 
 use crate::notation::Words;
 use Protocol::{Database, Http, Rpc};

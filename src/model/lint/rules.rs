@@ -1,4 +1,4 @@
-//! The rules, in the order in which `docs/lint.md` lists them. Those of [`super::relations`] are in their own files.
+//! The rules. Those of [`super::relations`] are in their own files.
 
 /// What a rule warns of.
 #[derive(PartialEq, Debug)]
@@ -11,9 +11,6 @@ pub(super) struct Rule {
 macro_rules! rules {
     ($($name:ident: $problem:literal, $fix:literal;)*) => {
         $( pub(super) const $name: Rule = Rule { problem: $problem, fix: $fix }; )*
-
-        #[cfg(test)]
-        pub(super) const ALL: &[Rule] = &[$($name),*];
     };
 }
 

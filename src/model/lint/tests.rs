@@ -417,21 +417,6 @@ fn workloads_at_their_peak() {
     assert_eq!(offered("batch: {size: 3, at: 1s}"), None);
 }
 
-/// `docs/lint.md` lists all rules.
-#[test]
-fn the_page_of_warnings_lists_the_rules() {
-    let page = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/lint.md");
-    let page = std::fs::read_to_string(page).unwrap();
-    let rows = super::rules::ALL
-        .iter()
-        .map(|rule| format!("| {} | {} |\n", rule.problem, rule.fix));
-    let table: String = rows.collect();
-    assert!(
-        page.contains(&table),
-        "docs/lint.md needs these rows:\n{table}"
-    );
-}
-
 #[test]
 fn nginx_tries_each_instance_once() {
     for (instances, warnings) in [(2, 0), (9, 1)] {

@@ -20,17 +20,6 @@ def test_examples(root: Path, page: str) -> None:
         subprocess.run([sys.executable, *words, "-c", "".join(blocks)], check=True)
 
 
-def test_the_tutorial_plots_its_sweep(root: Path, command: Command) -> None:
-    pytest.importorskip("matplotlib")
-    page = (root / "docs/tutorials/sweep-to-figure.md").read_text(encoding="utf-8")
-    files = re.findall(r'^```\w+ title="(.*?)"\n(.*?)^```', page, flags=re.DOTALL | re.MULTILINE)
-    for name, text in files:
-        Path(name).write_text(text, encoding="utf-8")
-    command("sweep", "retries.yaml")
-    subprocess.run([sys.executable, "plot.py"], check=True)
-    assert Path("goodput.pdf").read_bytes().startswith(b"%PDF")
-
-
 def test_the_python_plugin_rejects_during_the_fault(root: Path, command: Command) -> None:
     page = (root / "docs/plugins.md").read_text(encoding="utf-8")
     files = re.findall(r'^```\w+ title="(.*?)"\n(.*?)^```', page, flags=re.DOTALL | re.MULTILINE)

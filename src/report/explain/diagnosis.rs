@@ -215,7 +215,9 @@ pub(crate) fn write_stories(diagnosis: &Diagnosis, runs: u32, room: StoryRoom, d
             .iter()
             .any(|story| matches!(story.when, When::During(..)))
     {
-        doc.note(&format!("A time covers its incident in all {runs} runs."));
+        doc.note(&format!(
+            "Times span from the first start to the last end in {runs} runs."
+        ));
     }
     if let left_out @ 1.. = diagnosis.stories.len() - stories.len() {
         doc.note(&format!(

@@ -96,7 +96,7 @@ fn stacks_are_models() {
 #[test]
 fn presets_are_what_they_stand_for() {
     let mut count = 0;
-    for table in tables(&page("presets.md")) {
+    for table in tables(&(page("presets.md") + &page("../src/policy/README.md"))) {
         if table.head[1] != "stands for" {
             continue;
         }

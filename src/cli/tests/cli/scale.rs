@@ -1,4 +1,4 @@
-//! The files for schedulers that docs/sweeps.md shows are what it says: they are run here by
+//! The files for schedulers that experiments/README.md shows are what it says: they are run here by
 //! stand-ins for the schedulers, which set what those set.
 
 use granit_parser::{Event, Parser};
@@ -78,7 +78,7 @@ fn succeeds(command: &mut Command) {
 }
 
 fn blocks(language: &str) -> Vec<String> {
-    let page = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/sweeps.md");
+    let page = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../experiments/README.md");
     let text = fs::read_to_string(page).unwrap();
     let begin = format!("```{language}\n");
     let found = text.split(&*begin).skip(1);

@@ -1,4 +1,5 @@
-//! The order of generated choices, recomputed from `scenarios.csv` by the definition in docs/statistics.md.
+//! The order of generated choices, recomputed from `scenarios.csv` by the definition in docs/statistics.md and
+//! the margins in `study/trials/ranking/criterion.rs`.
 
 use crate::support::{folder, stormglass};
 use std::collections::BTreeMap;

@@ -39,7 +39,7 @@ const LIMITS: Limits = Limits {
 /// Shares are quotients of sums, each of which is rounded.
 const ROUNDING: f64 = 1e-6;
 
-/// By section of a result: counts whose sums are equal, as docs/results.md has them.
+/// By section of a result: counts whose sums are equal.
 const SUMS: [(&str, &str, &str); 4] = [
     ("workloads", "issued", "succeeded failed in_flight"),
     ("calls", "calls", "succeeded failed in_flight"),

@@ -1,5 +1,5 @@
 //! The settings of applications and their libraries. The files are invented; what they should give is from the sources
-//! that docs/import/servers.md names.
+//! that the README of this crate names.
 
 mod containers;
 mod dotnet;

@@ -107,7 +107,7 @@ words! {
         "aws_javascript" => Self::aws_javascript(),
         /// The standard mode of the AWS SDK for Java 2.40.
         "aws_java" => Self::aws_java(),
-        /// The legacy mode of botocore, which is boto3's default.
+        /// The legacy mode of botocore, which was boto3's default until 1.43.
         "aws_legacy" => Self::aws_legacy(),
         /// The standard mode of the AWS SDKs of 2026.
         "aws_standard_2026" => Self::aws_standard_2026(),

@@ -138,31 +138,3 @@ fn resolves_on_failure(model: &Model, service: ServiceId) -> bool {
     matches!(model.services[service].discovery, Discovery::Dns { .. })
         && channel.is_some_and(|channel| channel.resolution_interval.is_some())
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_page_of_warnings_lists_the_relations() {
-        let page = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/lint.md");
-        let page = std::fs::read_to_string(page).unwrap();
-        for rule in [
-            connection_limit::RULE,
-            idle_connections::RULE,
-            short_grace::RULE,
-            fast_redelivery::RULE,
-            deep_probe::READINESS,
-            missing_timeout::RULE,
-            old_primary::RULE,
-            old_primary::READ_ONLY,
-            deep_probe::LIVENESS,
-            short_pre_stop::RULE,
-            short_pre_stop::FAST_ROLLOUT,
-            deep_probe::SLOW_LIVENESS,
-        ] {
-            let row = format!("| {} | {} |", rule.problem, rule.fix);
-            assert!(page.contains(&row), "docs/lint.md needs this row:\n{row}");
-        }
-    }
-}

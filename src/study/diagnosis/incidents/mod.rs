@@ -1,4 +1,7 @@
 //! Divides what went wrong in a run into incidents, and gives each its time.
+//!
+//! Incidents that overlap in time are told as one, unless they have different triggers. The incident of a queue lasts until no
+//! message is late, which may be before the queue is empty.
 
 mod outcomes;
 mod tails;

@@ -1,8 +1,8 @@
 //! Every figure of a run, declared once.
 //!
 //! Each file below has one kind of component that is measured, such as message queues: what is counted of it, and
-//! a row for each figure. The record of a run, its JSON and JSON Schema, the tables of files and pages, the metrics of
-//! experiments and the reference in `docs/results.md` are made from these rows.
+//! a row for each figure. The record of a run, its JSON and JSON Schema, the tables of files and pages, and the metrics of
+//! experiments are made from these rows.
 
 pub(crate) mod batch;
 mod builder;
@@ -76,69 +76,6 @@ pub fn kind(key: &str) -> &'static ComponentKind {
 mod tests {
     use super::*;
     use std::collections::BTreeSet;
-    use std::fmt::Write as _;
-    use std::fs;
-
-    /// The figures of a kind, as docs/results.md has them.
-    fn reference(kind: &ComponentKind) -> String {
-        let mut table = "| key | meaning |\n| --- | --- |\n".to_owned();
-        let group = |row: &Row| row.key.rsplit_once('.').map(|(group, _)| group.to_owned());
-        let rows = kind.rows.iter().filter(|row| row.is_recorded());
-        let rows: Vec<&Row> = rows.collect();
-        let mut only = None;
-        for alike in rows.chunk_by(|a, b| a.help == b.help && group(a) == group(b)) {
-            let row = alike[0];
-            let key = match group(row).filter(|_| alike.len() > 1) {
-                Some(group) => {
-                    let parts = alike.iter().map(|row| &row.key[group.len() + 1..]);
-                    let parts: Vec<&str> = parts.collect();
-                    format!("{group}`: `{}", parts.join("` `"))
-                }
-                None => row.key.clone(),
-            };
-            write!(table, "| `{key}` | {}", row.help).unwrap();
-            if let Some(words) = row.only().filter(|words| only != Some(*words)) {
-                write!(table, "; only {words}").unwrap();
-            }
-            only = row.only();
-            if row.is_share() && !matches!(row.aggregation, table::Aggregation::Mean) {
-                table.push_str(". Its metric is a fraction");
-            } else if row.is_metric() && row.name != builder::without_units(&row.key) {
-                write!(table, ". The metric is `{}`", row.name).unwrap();
-            }
-            table.push_str(" |\n");
-        }
-        table
-    }
-
-    /// With `INSTA_UPDATE=always` it writes the tables anew.
-    #[test]
-    fn the_manual_has_every_figure() {
-        let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/results.md");
-        let old = fs::read_to_string(path).unwrap();
-        let mut new = old.clone();
-        for kind in kinds_of_metrics() {
-            let title = format!(
-                "### {}{}\n",
-                kind.key[..1].to_uppercase(),
-                kind.key[1..].replace('_', " ")
-            );
-            let section = new.find(&title).unwrap_or_else(|| panic!("no {title}"));
-            let start = section + new[section..].find("| key | meaning |\n").unwrap();
-            let end = start + new[start..].find("\n\n").unwrap() + 1;
-            new.replace_range(start..end, &reference(kind));
-        }
-        if std::env::var("INSTA_UPDATE").as_deref() == Ok("always") {
-            fs::write(path, &new).unwrap();
-            return;
-        }
-        let missing = new.lines().find(|line| !old.contains(line));
-        assert_eq!(
-            missing, None,
-            "INSTA_UPDATE=always writes docs/results.md anew"
-        );
-        assert_eq!(old, new, "INSTA_UPDATE=always writes docs/results.md anew");
-    }
 
     #[test]
     fn every_figure_has_a_name_of_its_own_and_an_explanation() {
