@@ -86,7 +86,7 @@ fn the_paired_difference() {
 }
 
 /// One run. Batches of a queue's times are skewed, so that a few percent are lost below some 10,000
-/// customers; docs/statistics.md has the figures.
+/// customers. docs/accuracy.md has the calibration of the whole program.
 #[test]
 fn the_interval_within_a_run() {
     let mut relied = 0;

@@ -1,5 +1,5 @@
 //! How often intervals include the true value: 400 independent studies of M/M/1 by the whole simulator, for
-//! docs/statistics.md. Some minutes: `cargo bench -p stormglass-study --bench coverage`.
+//! docs/accuracy.md. Some minutes: `cargo bench -p stormglass-study --bench coverage`.
 //!
 //! Service takes 10 ms on average; at load ρ the time in the system is exponential with mean
 //! 10 ms/(1 - ρ) (Kleinrock, *Queueing Systems* 1, 3.2).

@@ -80,7 +80,7 @@ fn scores(seeds: RangeInclusive<u32>) -> Vec<Score> {
     }))
 }
 
-/// `CALIBRATION_SEEDS=40` gives the figures of docs/statistics.md.
+/// `CALIBRATION_SEEDS=40` gives the figures of docs/accuracy.md.
 #[test]
 fn verdicts_and_intervals_are_true() {
     let seeds = env::var("CALIBRATION_SEEDS").map_or(2, |count| count.parse().unwrap());
