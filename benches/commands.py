@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Times every command on small and large models, for benches/PERFORMANCE.md. Needs perf.
+"""Times every command on small and large models, for docs/performance.md. Needs perf.
 
     benches/commands.py PROGRAM [--beside PROGRAM] [--only COMMAND ...] [--services N ...]
 
