@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 const MEASURED: &str = include_str!("clients.json");
 
-/// docs/accuracy.md says why.
+/// benches/servers/README.md describes them.
 const KNOWN_MISSES: [&str; 3] = [
     "boto_ddb_legacy-a_half",
     "boto_legacy-a_half",
