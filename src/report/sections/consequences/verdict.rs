@@ -133,7 +133,9 @@ pub(super) fn gain(table: &Consequences) -> Option<PriceItem<'_>> {
         .min_by_key(|row| {
             let other = &row.cells[rival];
             let size = other.advantage.map_or(0.0, |it| (-it.mean).max(0.0));
+            let avoids_a_miss = other.is_missed() && !row.cells[0].is_missed();
             (
+                !avoids_a_miss,
                 !other.is_missed(),
                 row.subject != Subject::Budget,
                 row.subject,
