@@ -1,6 +1,6 @@
 //! The result of one replication, and what several add up to.
 
-use super::{RunRecord, Violation, WithinRunRecord};
+use super::{Entry, RunRecord, Value, Violation, WithinRunRecord};
 use stats::{Ratio, Summary};
 
 /// The result of one replication.
@@ -41,9 +41,9 @@ pub(crate) fn contributions(runs: &[ReplicationResult], metric: usize) -> Vec<Op
     )
 }
 
-/// The words after a maximum in a sentence. Of several runs, a record has only the mean of their maxima.
-pub fn of_maximum(record: &RunRecord) -> &'static str {
-    if record.replications > 1 {
+/// The words after the maximum with this key in a sentence. A maximum that is pooled over all runs needs none.
+pub fn of_maximum(record: &RunRecord, entry: &Entry, key: &str) -> &'static str {
+    if record.replications > 1 && matches!(entry.get(key), Some(Value::Estimate(_))) {
         " (the mean of each run's maximum)"
     } else {
         ""
@@ -80,5 +80,35 @@ mod tests {
         // 0x85944171f73967e8 is the published FNV-1a of "foobar"; two zero bytes multiply twice.
         let expected = foobar.wrapping_mul(prime).wrapping_mul(prime);
         assert_eq!(chain(0xcbf2_9ce4_8422_2325, word), expected);
+    }
+}
+
+#[test]
+fn a_maximum_of_all_runs_is_not_called_a_mean() {
+    let model = crate::testing::model(
+        "run: {duration: 10s, replications: 3}
+services:
+  db: {instances: 3, replication: {protocol: raft}, endpoints: {put: [compute: 1ms]}}
+  mail: {endpoints: {send: [compute: 8ms]}}
+  web: {endpoints: {get: [publish: jobs]}}
+queues: {jobs: {consumer: mail.send}}
+workloads: {users: {target: web.get, arrivals: {poisson: {rate: 100/s}}}}
+faults: [{at: 5s, crash: {leader: db}}]",
+    );
+    let record = crate::run(&model, &Default::default(), &Default::default()).unwrap();
+    for (entry, key, metric) in [
+        (
+            &record.groups["db"],
+            "leaderless_ms.max",
+            "groups.db.leaderless.max",
+        ),
+        (&record.queues["jobs"], "depth.max", "queues.jobs.depth.max"),
+    ] {
+        let is_mean = entry.mean(key) == record.metrics[metric].mean;
+        assert_eq!(
+            !of_maximum(&record, entry, key).is_empty(),
+            is_mean,
+            "{key}"
+        );
     }
 }

@@ -42,13 +42,14 @@ pub(crate) fn all(record: &RunRecord) -> Vec<String> {
 fn counted(record: &RunRecord, sum: u64, noun: &str) -> String {
     match record.replications {
         1 => plural(sum, noun),
+        runs if sum == u64::from(runs) => format!("{} per run", plural(1, noun)),
         runs => format!("{} {noun}s per run", per_run(sum as f64 / f64::from(runs))),
     }
 }
 
 /// A maximum in milliseconds.
 fn longest(record: &RunRecord, entry: &Entry, key: &str) -> Option<String> {
-    Some(milliseconds(entry.mean(key)?) + of_maximum(record))
+    Some(milliseconds(entry.mean(key)?) + of_maximum(record, entry, key))
 }
 
 fn in_doubt(record: &RunRecord, name: &str, step: &Entry) -> Option<String> {
@@ -98,7 +99,7 @@ fn stale_reads(record: &RunRecord, name: &str, group: &Entry) -> Option<String> 
     Some(format!(
         "`{name}` serves {}, up to {most} old{}",
         counted(record, group.count("stale_reads"), "stale read"),
-        of_maximum(record)
+        of_maximum(record, group, "staleness_ms.max")
     ))
 }
 
@@ -150,7 +151,7 @@ pub(crate) fn backlogs(record: &RunRecord) -> Vec<(&str, String)> {
             format!(
                 "`{name}` holds up to {} messages{}{end}",
                 count(peak.round() as u64),
-                of_maximum(record)
+                of_maximum(record, queue, "depth.max")
             ),
         )
     });
@@ -172,9 +173,9 @@ fn detection(record: &RunRecord) -> impl Iterator<Item = String> {
         .unique_by(|(_, kind, _)| *kind);
     longest.map(|(name, kind, ms)| {
         format!(
-            "with `{kind}` discovery, callers drop a dead instance of `{name}` after up to {}{}",
+            "with `{kind}` discovery, callers that notice a dead instance of `{name}` take up to {}{}",
             milliseconds(ms),
-            of_maximum(record)
+            of_maximum(record, &record.discovery[name], "down_detected_ms.max")
         )
     })
 }

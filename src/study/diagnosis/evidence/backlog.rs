@@ -73,7 +73,7 @@ pub(crate) fn state(record: &RunRecord, name: &str) -> Option<String> {
         is_missed.then(|| {
             format!(
                 "messages of `{name}` are delayed, with up to {max} in the queue{}",
-                of_maximum(record)
+                of_maximum(record, queue, "depth.max")
             )
         })
     }
