@@ -23,9 +23,9 @@ events() { awk -F '[:,]' '/^  "events"/ { print $2 + 0 }' out; }
 
 # MODEL: nanoseconds for an event, and the peak memory in MiB. The difference of two lengths leaves out what is done once.
 run() {
-    read -r short memory < <(median "$program" run "$1" --duration 30s --format json)
+    read -r short memory < <(median "$program" run "$1" --duration 30s --replications 1 --format json)
     few=$(events)
-    read -r long _ < <(median "$program" run "$1" --duration 300s --format json)
+    read -r long _ < <(median "$program" run "$1" --duration 300s --replications 1 --format json)
     echo "$short $memory $few $long $(events)" | awk '{ printf "%.0f %.0f\n", ($4 - $1) / ($5 - $3) * 1e9, $2 / 1024 }'
 }
 
