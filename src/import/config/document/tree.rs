@@ -262,18 +262,13 @@ impl Node {
     }
 
     pub(crate) fn integer(&self) -> Option<u32> {
-        self.parsed(|text| {
-            // Some programs write whole numbers as `4.0`.
-            let whole = text
-                .split_once('.')
-                .filter(|(_, rest)| rest.bytes().all(|b| b == b'0'));
-            whole.map_or(text, |(whole, _)| whole).parse().ok()
-        })
+        self.parsed(whole_number)
     }
 
-    /// A number of things, of which there is one at least, and no more than any setting of a model takes.
+    /// A number of things, of which there is one at least, and no more than any setting of a model takes. A 0 is malformed.
     pub(crate) fn count(&self) -> Option<u32> {
-        self.integer().map(|count| count.clamp(1, MAX_COUNT))
+        let count = self.parsed(|text| whole_number(text).filter(|count| *count > 0))?;
+        Some(count.min(MAX_COUNT))
     }
 
     /// A percentage, as the model language writes it.
@@ -393,4 +388,12 @@ impl System {
             self.doubt_at(node, text);
         }
     }
+}
+
+/// Some programs write whole numbers as `4.0`.
+fn whole_number(text: &str) -> Option<u32> {
+    let whole = text
+        .split_once('.')
+        .filter(|(_, rest)| rest.bytes().all(|b| b == b'0'));
+    whole.map_or(text, |(whole, _)| whole).parse().ok()
 }

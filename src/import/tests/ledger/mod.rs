@@ -245,3 +245,10 @@ fn what_is_left_out_of_a_folder_is_a_doubt_and_stops_nothing() {
         has(&folder.doubts().concat(), &[name, key]);
     }
 }
+
+#[test]
+fn a_count_of_zero_is_a_doubt_and_not_one() {
+    let retry = "resilience4j.retry.instances.web.maxAttempts: 0";
+    let folder = Folder::new(&[("k8s.yaml", WEB), ("web/application.yml", retry)]);
+    has(&folder.doubts().concat(), &["`0`", "maxAttempts"]);
+}
