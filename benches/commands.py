@@ -61,6 +61,15 @@ def simulated_share(command: list[str], folder: Path) -> float:
     return sum(SIMULATING.search(sample) is not None for sample in own) / max(len(samples), 1)
 
 
+def create_model(program: str, services: str, parent: str) -> Path:
+    """Returns a new folder with a synthetic model and the experiment."""
+    folder = Path(parent, "model")
+    new = [program, "new", "--like", "alibaba", "--services", services, str(folder)]
+    subprocess.run(new, check=True, capture_output=True)
+    (folder / "knobs.yaml").write_text(KNOBS)
+    return folder
+
+
 def written(seconds: float | None) -> str:
     return "fails" if seconds is None else f"{seconds:.2f} s"
 
@@ -76,10 +85,7 @@ def main() -> None:
     print("| --- | ---: | ---: | ---: | ---: |")
     for services in args.services:
         with tempfile.TemporaryDirectory() as temporary:
-            folder = Path(temporary, "model")
-            new = [args.program, "new", "--like", "alibaba", "--services", services, folder]
-            subprocess.run(new, check=True, capture_output=True)
-            (folder / "knobs.yaml").write_text(KNOBS)
+            folder = create_model(args.program, services, temporary)
             for name in args.only:
                 command = [args.program, *COMMANDS[name]]
                 seconds, share = cpu_seconds(command, folder), simulated_share(command, folder)

@@ -18,7 +18,7 @@ from pathlib import Path
 from urllib.parse import urlsplit
 from urllib.request import ProxyHandler, build_opener
 
-from commands import COMMANDS, KNOBS, TRIGGER, cpu_seconds, written
+from commands import COMMANDS, TRIGGER, cpu_seconds, create_model, written
 
 WORKER = Path(__file__).resolve().parents[1] / "src/ui/page/worker.js"
 HOST = """
@@ -129,12 +129,9 @@ def main() -> None:
     print("| --- | ---: | ---: | ---: | ---: | ---: |")
     for services in args.services:
         with tempfile.TemporaryDirectory() as temporary:
-            folder = Path(temporary, "model")
-            new = [args.program, "new", "--like", "alibaba", "--services", services, folder]
-            subprocess.run(new, check=True, capture_output=True)
+            folder = create_model(args.program, services, temporary)
             model = folder / "model.yaml"
             model.write_text(model.read_text().replace(*SHORT_RUN))
-            (folder / "knobs.yaml").write_text(KNOBS)
             for name in args.only:
                 times = " | ".join(row(name, args, folder))
                 print(f"| `{name}` | {services} | {times} |", flush=True)

@@ -18,10 +18,11 @@ use std::collections::BTreeMap;
 pub(super) const MAX_LOADS: usize = 12;
 /// If this many loads leave a wide gap, or none of them misses the objectives, the estimate is wrong.
 const MAX_TRUSTED: usize = 4;
-/// The maximum number of tests of a load; the last one uses all replications.
-const LOOKS: usize = 3;
+/// The maximum number of tests of a load; the last one uses all replications. The tests share its error, so more of them
+/// would make each one stricter.
+const MAX_TESTS_PER_LOAD: usize = 3;
 /// How the error of a load is divided among its tests: those with few replications must be very certain.
-const BY_LOOK: [f64; LOOKS] = [0.2, 0.3, 0.5];
+const ERROR_SHARE_BY_TEST: [f64; MAX_TESTS_PER_LOAD] = [0.2, 0.3, 0.5];
 /// A load whose balance is this many standard errors from zero is nearly always distinguished from the target.
 const CLEAR_ERRORS: f64 = 3.3;
 /// The share of the requested interval on either side.
@@ -78,7 +79,7 @@ fn share(load: usize, look: usize) -> f64 {
         2 | 3 => 0.07,
         _ => 0.02,
     };
-    of_load * BY_LOOK[look]
+    of_load * ERROR_SHARE_BY_TEST[look]
 }
 
 /// Tests loads until the capacity lies between two that are as close as requested, or as the noise allows.
@@ -245,7 +246,7 @@ fn test<E>(
     let first = |next: &Candidate| (next.need / 2).clamp(wanted.first, wanted.most);
     let mut open = Vec::from_iter(loads.iter().map(first).enumerate());
     let mut tried = BTreeMap::new();
-    for look in 0..LOOKS {
+    for look in 0..MAX_TESTS_PER_LOAD {
         if open.is_empty() {
             break;
         }
@@ -258,7 +259,7 @@ fn test<E>(
         for ((at, _), (verdict, reading)) in std::mem::take(&mut open).into_iter().zip(found) {
             let Candidate { load, side, .. } = loads[at];
             if verdict == Verdict::Unclear {
-                let last_error = wanted.error * share(number + at, LOOKS - 1);
+                let last_error = wanted.error * share(number + at, MAX_TESTS_PER_LOAD - 1);
                 let may_be_met = -libm::log(last_error) * reading.least_runs <= wanted.most.into();
                 let count = more(wanted, &reading, may_be_met, look, side);
                 open.extend(count.map(|count| (at, count)));
@@ -297,7 +298,7 @@ fn more(
     if !is_vague && (!is_on_its_side || need > 2.0 * f64::from(wanted.most)) {
         return None;
     }
-    let last = look + 2 >= LOOKS;
+    let last = look + 2 >= MAX_TESTS_PER_LOAD;
     let least = reading.runs + (reading.runs / 2).max(2);
     if last || need > 0.7 * f64::from(wanted.most) {
         Some(wanted.most)
