@@ -1,6 +1,6 @@
 //! Facts about the parts of a world: replicated groups, queues, transactions, discovery, deployments.
 
-use clock::Duration;
+use clock::{Duration, Instant};
 
 /// The index of an edge in [`crate::World::edges`]: one caller (a service or a workload) and one
 /// endpoint that it calls. Edges of workloads come first, in the workloads' order.
@@ -142,6 +142,13 @@ pub enum DiscoveryFact {
     Noticed {
         /// The time since then.
         after: Duration,
+    },
+    /// An instance that a caller knows has gone down, or that caller no longer has a dead instance in its place.
+    DeadListed {
+        /// When the instance went down.
+        since: Instant,
+        /// `false` once the caller has noticed, or is down itself, or the instance is back.
+        is_listed: bool,
     },
     /// A caller has excluded an instance that is up; a paused one counts as up.
     FalseAlarm,

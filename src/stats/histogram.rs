@@ -189,7 +189,7 @@ impl Histogram {
         let (mut below, mut inside, mut octave): (u64, u64, &[u64]) = (0, 0, &[]);
         let mut base = self.base;
         for (q, value) in qs.iter().zip(values) {
-            let rank = self.rank(*q);
+            let rank = Self::rank(*q, self.count);
             while below + inside < rank {
                 let Some((first, counts)) = octaves.next() else {
                     break;
@@ -273,18 +273,24 @@ impl Histogram {
         })
     }
 
+    /// The value that stands for each bucket that is not empty, with its count, in ascending order.
+    pub(crate) fn values(&self) -> impl Iterator<Item = (u64, u64)> + '_ {
+        let buckets = self.filled();
+        buckets.map(|(index, count)| (Self::middle(index).clamp(self.min, self.max), count))
+    }
+
     /// ⌈q·n⌉ in 1..=n.
-    fn rank(&self, q: f64) -> u64 {
-        let exact = q.clamp(0.0, 1.0) * self.count as f64;
+    pub(crate) fn rank(q: f64, count: u64) -> u64 {
+        let exact = q.clamp(0.0, 1.0) * count as f64;
         let nearest = libm::round(exact);
         let whole = (exact - nearest).abs() <= 4.0 * f64::EPSILON * exact;
         let rank = if whole { nearest } else { libm::ceil(exact) };
-        (rank as u64).clamp(1, self.count)
+        (rank as u64).clamp(1, count)
     }
 
     /// Which bucket: the value itself below 2^(BITS+1), then its BITS+1 leading bits.
     #[inline]
-    const fn index(value: u64) -> usize {
+    pub(crate) const fn index(value: u64) -> usize {
         let shift = 63 - BITS - (value | OCTAVE as u64).leading_zeros();
         ((shift as usize) << BITS) + (value >> shift) as usize
     }

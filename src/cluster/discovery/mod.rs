@@ -50,8 +50,6 @@ pub(crate) struct ServiceDiscovery {
     names: BTreeMap<u32, Listing>,
     /// By service: how many callers have a view of it.
     watchers: Vec<u32>,
-    /// By instance: when it last went down.
-    down_since: Vec<Instant>,
     /// By instance: the number of its restarts.
     incarnations: Vec<u32>,
 }
@@ -281,7 +279,6 @@ impl Station for ServiceDiscovery {
             return;
         }
         self.incarnations[id.index()] += 1;
-        self.down_since[id.index()] = core.now;
         self.instance_went_down(core, id);
         self.expect_notice(core, id, Change::Crash);
         self.stop_registries(id);

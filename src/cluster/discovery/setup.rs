@@ -36,7 +36,6 @@ impl ServiceDiscovery {
             return discovery;
         }
 
-        discovery.down_since = vec![Instant::NEVER; core.instances.len()];
         discovery.incarnations = vec![0; core.instances.len()];
         for (service, callers) in core.callers().into_iter().enumerate() {
             if let Some(consul) = Consul::new(model, core, service, discovery.key) {
@@ -151,7 +150,7 @@ impl ServiceDiscovery {
             left_out: 0,
             panic_threshold: 0.0,
             check_entry: None,
-            undetected: vec![false; instances].into(),
+            undetected: vec![None; instances].into(),
         });
         self.views.len() as u32 - 1
     }

@@ -8,7 +8,7 @@ use super::eureka::BalancerCache;
 use super::events::EndpointState;
 use crate::core::{Address, Core, InstanceId, PeersId, SlotId};
 use crate::facts::DiscoveryFact;
-use clock::Duration;
+use clock::{Duration, Instant};
 use protocol::discovery::{HealthChecker, Subscriber};
 
 /// By slot of a service: the instance that a source of discovery names there.
@@ -44,8 +44,8 @@ pub(super) struct View {
     pub(super) panic_threshold: f64,
     /// The first operation of the endpoint that its health checks run.
     pub(super) check_entry: Option<u32>,
-    /// By instance: it went down while this caller knew it, and the caller has not noticed yet.
-    pub(super) undetected: Box<[bool]>,
+    /// By instance: when it went down while this caller knew it, if the caller has not noticed yet.
+    pub(super) undetected: Box<[Option<Instant>]>,
     /// Only with a `preset`.
     pub(super) unnoticed: Unnoticed,
 }
@@ -79,10 +79,27 @@ impl View {
         matches!(self.source, ViewSource::Dns { .. })
     }
 
+    /// Replaces the time at which an instance went down unnoticed, and returns the old one.
+    fn set_undetected(
+        &mut self,
+        core: &mut Core,
+        local: usize,
+        new: Option<Instant>,
+    ) -> Option<Instant> {
+        let old = std::mem::replace(&mut self.undetected[local], new);
+        for (since, is_listed) in [(old, false), (new, true)] {
+            if let Some(since) = since {
+                let fact = DiscoveryFact::DeadListed { since, is_listed };
+                core.reporter.discovery(self.service as usize, fact);
+            }
+        }
+        old
+    }
+
     /// Reports how many instances the caller leaves out, with those that do not exist and that it has not seen go.
     pub(super) fn report(&mut self, core: &mut Core) {
         let is_left_out = |&(at, id): &(usize, SlotId)| {
-            !self.known[at] || core.instances[id].is_standby && !self.undetected[at]
+            !self.known[at] || core.instances[id].is_standby && self.undetected[at].is_none()
         };
         let all = core.instances_of(self.service).enumerate();
         let after = all.filter(is_left_out).count() as u32;
@@ -145,7 +162,7 @@ impl ServiceDiscovery {
         view.known[local as usize] = alive;
         view.report(core);
         let service = view.service as usize;
-        let was_undetected = std::mem::take(&mut view.undetected[local as usize]);
+        let down_since = view.set_undetected(core, local as usize, None);
         if view.has_preset() {
             view.report_delay(core, local, alive);
         } else if !alive {
@@ -157,8 +174,10 @@ impl ServiceDiscovery {
                 // It is a standby, or has only just come back.
             } else if runs {
                 core.reporter.discovery(service, DiscoveryFact::FalseAlarm);
-            } else if was_undetected && core.peers[view.peers].hosts.is_in_rotation(local) {
-                let after = core.now.since(self.down_since[id.index()]);
+            } else if let Some(down_since) = down_since
+                && core.peers[view.peers].hosts.is_in_rotation(local)
+            {
+                let after = core.now.since(down_since);
                 core.reporter
                     .discovery(service, DiscoveryFact::Noticed { after });
             }
@@ -202,11 +221,15 @@ impl ServiceDiscovery {
         let (service, local) = (instance.service, instance.local as usize);
         for view_id in 0..self.views.len() {
             let view = &mut self.views[view_id];
+            if view.address == Address::Instance(id) {
+                for other in 0..view.undetected.len() {
+                    view.set_undetected(core, other, None);
+                }
+            }
             // Its steps at startup must not reach a standby.
             if view.address == Address::Instance(id) && !view.has_dns() {
                 let changes = view.known.contains(&false);
                 view.known.fill(true);
-                view.undetected.fill(false);
                 if changes {
                     view.report(core);
                     self.update_balancer(core, view_id as u32);
@@ -214,7 +237,8 @@ impl ServiceDiscovery {
                 continue;
             }
             if view.service == service {
-                view.undetected[local] = view.known[local] && core.is_up(view.address);
+                let is_listed = view.known[local] && core.is_up(view.address);
+                view.set_undetected(core, local, is_listed.then_some(core.now));
             }
         }
         self.update_members(core, service);
@@ -222,13 +246,13 @@ impl ServiceDiscovery {
 
     /// An instance is up: callers that have its address have nothing left to notice.
     pub(super) fn instance_came_up(&mut self, core: &mut Core, id: SlotId) {
-        let instance = &core.instances[id];
+        let (service, local) = (core.instances[id].service, core.instances[id].local);
         for view in &mut self.views {
-            if view.service == instance.service && core.has_address(view.peers, id) {
-                view.undetected[instance.local as usize] = false;
+            if view.service == service && core.has_address(view.peers, id) {
+                view.set_undetected(core, local as usize, None);
             }
         }
-        self.update_members(core, core.instances[id].service);
+        self.update_members(core, service);
     }
 
     /// A service may have gained or lost a member: its callers count them again, and check their panic thresholds.

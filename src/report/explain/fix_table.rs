@@ -99,10 +99,16 @@ pub(super) fn write(fixes: &[&Cure], search: &CureSearch, has_prices: bool, doc:
 fn doubled(table: &FixTable) -> Option<String> {
     let mut cells = table.today.iter();
     let cell = cells.find(|cell| cell.condition == Stress::HarderTriggers)?;
-    let changes = table
-        .doubled
-        .iter()
-        .map(|[path, today, new]| format!("`{path}` {today} → {new}"));
+    let changes = table.doubled.iter().map(|[path, today, new]| {
+        let mut events = table.event_locations.iter();
+        let located = events.find_map(|(event, location)| {
+            Some((path.strip_prefix(event)?.strip_prefix('.')?, location))
+        });
+        match located {
+            Some((key, location)) => format!("`{key}` {today} → {new} ({location})"),
+            None => format!("`{path}` {today} → {new}"),
+        }
+    });
     let changes = listed(changes, MAX_DOUBLED, ", ")?;
     Some(format!(
         "{} is {changes}.",

@@ -10,7 +10,7 @@ use crate::measure::figures::service::{ServiceSize, ServiceTotals, WorkerCount};
 use crate::measure::figures::times::millis;
 use crate::measure::lost_work::request_limit;
 use crate::measure::sample::latency_ceiling;
-use crate::measure::windows::{EdgeWindow, P99, WorkloadWindow};
+use crate::measure::windows::{EdgeWindow, P99, QUANTILES, WorkloadWindow};
 use crate::record::{
     EdgeSeries, FaultSpan, InstanceSeries, Keyword, LimitSeries, NodeSeries, QueueSeries, Series,
     ServiceSeries, SlowSeries, UNANSWERED, WorkloadSeries,
@@ -19,7 +19,7 @@ use clock::Instant;
 use cluster::LimitOwner;
 use model::Model;
 use policy::Outcome;
-use stats::Histogram;
+use stats::{Histogram, SparseHistogram};
 use std::collections::BTreeMap;
 
 /// Points of a latency curve.
@@ -33,6 +33,7 @@ impl Combined<'_> {
         let workloads = model.workloads.iter().enumerate().map(|(w, workload)| {
             let series = workload_series(
                 &windows.workloads[w],
+                &windows.latencies[w],
                 &seconds,
                 &self.pooled.latencies[w],
                 latency_ceiling(self.parts.model, w),
@@ -214,6 +215,7 @@ fn failures<R>(
 
 fn workload_series(
     rows: &[WorkloadWindow],
+    latencies: &[SparseHistogram],
     seconds: &[f64],
     all: &Histogram,
     ceiling_ms: f64,
@@ -221,11 +223,18 @@ fn workload_series(
     let rates =
         |count: fn(&WorkloadWindow) -> u64| per_second(rows, seconds, |row| count(row) as f64);
     let quantile = |at: usize| -> Vec<f64> {
-        let mean = |row: &WorkloadWindow| row.quantiles[at] as f64 / 1e6 / f64::from(row.measured);
-        rows.iter().map(mean).collect()
+        let windows = rows.iter().zip(latencies);
+        let values = windows.map(|(row, all)| match row.measured {
+            // The quantile of a single run is known more exactly.
+            1 => Some(row.quantiles[at] as u64),
+            _ => all.quantile(QUANTILES[at]),
+        });
+        values.map(|ns| ns.map_or(f64::NAN, millis)).collect()
     };
     let half = |(row, p99): (&WorkloadWindow, f64)| {
-        let half = row.p99_half_width().map(|ns| ns / 1e6);
+        let half = row
+            .p99_half_width((1e6 * p99).round() as u64)
+            .map(|ns| ns / 1e6);
         half.filter(|half| p99 + half <= ceiling_ms)
             .unwrap_or(f64::NAN)
     };
@@ -366,7 +375,11 @@ mod tests {
             WorkloadWindow::default(),
         ];
         // Two replications of half a second each.
-        let series = workload_series(&rows, &[1.0, 1.0], &Histogram::default(), f64::INFINITY);
+        let mut successes = Histogram::new();
+        successes.record_times(2_000_000, 3);
+        successes.record(4_000_000);
+        let latencies = [SparseHistogram::of(&successes), SparseHistogram::default()];
+        let series = workload_series(&rows, &latencies, &[1.0, 1.0], &successes, f64::INFINITY);
         assert_eq!(
             (series.issued[0], series.goodput[0], series.degraded[0]),
             (6.0, 4.0, 1.0)
@@ -378,16 +391,11 @@ mod tests {
                 ("unanswered".into(), vec![1.0, 0.0])
             ])
         );
-        assert_eq!((series.p50_ms[0], series.p99_ms[0]), (2.0, 3.0));
-        assert_eq!((series.p95_ms[0], series.p99_9_ms[0]), (2.75, 3.5));
-        // t(0.975, 1) = 12.7062 times half of their distance.
-        assert!((series.p99_half_ms[0] - 12.7062).abs() < 1e-4);
-        let limited = workload_series(
-            &rows,
-            &[1.0, 1.0],
-            &Histogram::default(),
-            series.p99_ms[0] + 12.0,
-        );
+        // Those of all four successes, where the mean of the runs' own p99 is 3 ms.
+        assert!((series.p50_ms[0] - 2.0).abs() < 0.002 && (series.p99_ms[0] - 4.0).abs() < 0.004);
+        // t(0.975, 1) = 12.7062 times √((2² + 0²) / 1 / 2).
+        assert!((series.p99_half_ms[0] - 17.97).abs() < 0.05);
+        let limited = workload_series(&rows, &latencies, &[1.0, 1.0], &successes, 21.0);
         assert!(limited.p99_half_ms[0].is_nan());
         assert!(series.p50_ms[1].is_nan(), "nothing succeeded");
         let rows = [ServiceTotals {

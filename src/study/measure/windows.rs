@@ -13,6 +13,7 @@ use crate::measure::figures::service::ServiceTotals;
 use crate::measure::recovery::Steps;
 use clock::{Duration, Instant};
 use cluster::{EdgeId, LimitOwner};
+use stats::SparseHistogram;
 use std::collections::BTreeMap;
 
 /// What is recorded window by window. The other rows stay empty.
@@ -22,7 +23,7 @@ pub(crate) struct Windowed {
     pub(crate) requests: bool,
     /// Services, whose rows a cascade needs, too.
     pub(crate) services: bool,
-    /// Instances, nodes, pools, bulkheads and limits. The waits, peaks and exhaustion of services are found only with these.
+    /// Instances, nodes, pools, bulkheads, limits and the distributions of latencies. The waits, peaks and exhaustion of services are found only with these.
     pub(crate) resources: bool,
 }
 
@@ -41,6 +42,8 @@ pub(crate) struct Windows {
     pub(crate) covered: Vec<u128>,
     /// By workload, then window.
     pub(crate) workloads: Vec<Vec<WorkloadWindow>>,
+    /// By workload, then window: the latencies of its successes.
+    pub(crate) latencies: Vec<Vec<SparseHistogram>>,
     /// By service, then window.
     pub(crate) services: Vec<Vec<ServiceTotals>>,
     /// By service whose ready instances are counted.
@@ -127,6 +130,7 @@ impl Windows {
         Self {
             covered: Vec::with_capacity(of_requests.max(of_services)),
             workloads: table(workloads, of_requests),
+            latencies: table(workloads, 0),
             services: table(services, of_services),
             census: BTreeMap::new(),
             nodes: Vec::new(),
@@ -149,6 +153,11 @@ impl Windows {
         self.steps = Steps::default();
         add_rows(&mut self.covered, &other.covered, |a, b| *a += b);
         add_tables(&mut self.workloads, &other.workloads, WorkloadWindow::add);
+        add_tables(
+            &mut self.latencies,
+            &other.latencies,
+            SparseHistogram::merge,
+        );
         add_tables(&mut self.services, &other.services, ServiceTotals::add);
         add_tables(&mut self.nodes, &other.nodes, NodeUse::add);
         add_tables(&mut self.pools, &other.pools, |a, b| *a += b);
@@ -214,19 +223,18 @@ impl WorkloadWindow {
         self.measured = 1;
     }
 
-    /// Half of the 95 % interval of the mean of the 99 % quantiles, in nanoseconds: Student's t over
-    /// replications. `None` if fewer than two have measured any.
-    pub(crate) fn p99_half_width(&self) -> Option<f64> {
-        let n = u128::from(self.measured);
+    /// Half of the 95 % interval of the `p99` of all replications together, in nanoseconds, by sectioning: Student's t with the
+    /// spread of their own quantiles around it. `None` if fewer than two have measured any.
+    pub(crate) fn p99_half_width(&self, p99: u64) -> Option<f64> {
+        let (n, p99) = (u128::from(self.measured), u128::from(p99));
         if n < 2 {
             return None;
         }
         // With whole numbers the difference of large sums is exact.
-        let sum = self.quantiles[P99];
-        let squares = self.p99_squares.checked_mul(n)?;
-        let spread = squares.checked_sub(sum.checked_mul(sum)?)? as f64;
+        let squares = self.p99_squares.checked_add((p99 * p99).checked_mul(n)?)?;
+        let spread = squares.checked_sub(self.quantiles[P99].checked_mul(2 * p99)?)? as f64;
         let n = n as f64;
-        let variance_of_mean = spread / (n * (n - 1.0)) / n;
+        let variance_of_mean = spread / (n - 1.0) / n;
         Some(stats::student_t_quantile(0.975, n - 1.0) * variance_of_mean.sqrt())
     }
 
@@ -271,14 +279,14 @@ mod tests {
         for p99 in [100, 110, 90, 120] {
             let mut one = WorkloadWindow::default();
             one.measure([0, 0, 0, p99, 0]);
-            assert_eq!(one.p99_half_width(), None, "one has no interval");
+            assert_eq!(one.p99_half_width(p99), None, "one has no interval");
             sum.add(&one);
         }
         // Mean 105, standard deviation 12.9099, t(0.975, 3) = 3.18245: 3.18245 × 12.9099 / 2.
-        let half = sum.p99_half_width().unwrap();
+        let half = sum.p99_half_width(105).unwrap();
         assert!((half - 20.5426).abs() < 1e-3, "{half}");
         sum.p99_squares = u128::MAX;
-        assert_eq!(sum.p99_half_width(), None, "beyond what can be counted");
+        assert_eq!(sum.p99_half_width(105), None, "beyond what can be counted");
     }
 
     #[test]

@@ -44,7 +44,7 @@ pub(crate) fn contributions(runs: &[ReplicationResult], metric: usize) -> Vec<Op
 /// The words after the maximum with this key in a sentence. A maximum that is pooled over all runs needs none.
 pub fn of_maximum(record: &RunRecord, entry: &Entry, key: &str) -> &'static str {
     if record.replications > 1 && matches!(entry.get(key), Some(Value::Estimate(_))) {
-        " (the mean of each run's maximum)"
+        " in the average run"
     } else {
         ""
     }

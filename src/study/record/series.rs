@@ -57,7 +57,7 @@ pub struct Series {
 pub const UNANSWERED: &str = "unanswered";
 
 /// A workload over time, with one value per window. A request belongs to the window in which it ended. Counts
-/// are means over replications, and quantiles are means of the replications' quantiles (NaN if nothing
+/// are means over replications, and quantiles are those of all replications together (NaN if nothing
 /// succeeded).
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct WorkloadSeries {

@@ -217,3 +217,20 @@ fn warnings(model: &str) -> Vec<Value> {
     let found: Value = serde_json::from_str(&text).unwrap();
     found["files"][0]["warnings"].as_array().unwrap().clone()
 }
+
+/// Each of the two settings prevents the outage of one scenario.
+#[test]
+fn the_verdict_says_if_no_setting_meets_all_slos() {
+    let model = PAY.replace("crash: {service: pay}", "crash: {instance: pay-1}")
+        + "  twice: {set: {services.pay.instances: 4}}\n";
+    let settings = "--setting|failover|--setting|twice|--scenario|vendor down";
+    for (more, is_said) in [("", false), ("|--scenario|pay down", true)] {
+        let (page, _) = compare(&model, &format!("{settings}{more}"), 0);
+        let words = Vec::from_iter(page.split_whitespace()).join(" ");
+        assert_eq!(
+            words.contains("No setting meets all SLOs"),
+            is_said,
+            "{page}"
+        );
+    }
+}

@@ -1,6 +1,6 @@
 //! Figures of a run where two features meet, each against a value that follows from the model.
 
-use crate::support::{ask, assert_near, folder, stormglass};
+use crate::support::{ask, assert_near, folder, stormglass, table};
 use serde_json::Value;
 
 const TEN_A_SECOND: &str = "arrivals: {deterministic: {rate: 10/s}}";
@@ -261,4 +261,18 @@ workloads: {{w: {{target: s.put, {TEN_A_SECOND}}}}}
     );
     let (page, _) = stormglass(folder(&[("m.yaml", &model)]).path(), "run m.yaml", 0);
     assert!(page.contains("messages was lost"), "{page}");
+}
+
+/// A run has 5 requests in a window, and so mostly none of the slow 5 %. All runs together have enough for a p99.
+#[test]
+fn the_percentile_of_a_window_is_that_of_all_runs() {
+    let model = "\
+run: {duration: 60s, warmup: 0s, replications: 200}
+services: {s: {workers: 99, endpoints: {e: [wait: {mixture: [{weight: 95, value: 1ms}, {weight: 5, value: 100ms}]}]}}}
+workloads: {w: {target: s.e, arrivals: {poisson: {rate: 20/s}}}}";
+    let dir = folder(&[("m.yaml", model)]);
+    stormglass(dir.path(), "run m.yaml --out out", 0);
+    let rows = table(&dir, "out/timeseries.csv");
+    let last = rows.iter().rfind(|row| row["scope"] == "workload").unwrap();
+    assert_near(&last["p99_ms"].parse().unwrap(), 100.0, 0.01);
 }

@@ -75,3 +75,36 @@ faults: [{at: 10s, pause: {service: db}}]
         "{page}"
     );
 }
+
+/// The leader is down from 60 to 75 s, and needs 5 s to start.
+#[test]
+fn a_crash_and_the_return_from_it_are_two_incidents() {
+    let dir = folder(&[(
+        "m.yaml",
+        include_str!("../../../../models/failover_paxos.yaml"),
+    )]);
+    let (page, _) = stormglass(dir.path(), "run m.yaml", 0);
+    let starts = ["1:00–1:0", "1:20–1:2"];
+    let has = |start| page.lines().any(|line| line.starts_with(start));
+    assert_eq!(starts.map(has), [true; 2], "{page}");
+}
+
+#[test]
+fn what_always_happens_is_measured_after_the_warm_up() {
+    let page = page(
+        "
+run: {duration: 60s, warmup: 20s}
+services: {api: {workers: 1, queue: {capacity: 1}, endpoints: {get: [compute: 100ms]}}}
+workloads: {users: {target: api.get, arrivals: {poisson: {rate: 30/s}}}}
+",
+    );
+    assert!(page.contains("0:20–1:00"), "{page}");
+}
+
+/// The callee is idle while the circuit breaker is open.
+#[test]
+fn falling_utilization_is_no_evidence_of_an_overload() {
+    let page = page(include_str!("../../../../models/which_breaker.yaml"));
+    assert!(page.contains("open breakers of"), "{page}");
+    assert!(!page.contains("workers of callee"), "{page}");
+}

@@ -62,11 +62,12 @@ pub(super) fn read(detection: &Node, panic: Option<String>, system: &mut System)
         local: is_split.then(|| count("consecutive_local_origin_failure", 100)),
     };
     let factor = whole("success_rate_stdev_factor").map(|factor| digits(f64::from(factor) / 1e3));
-    let count = |key: &str| detection.get(key).count();
+    // Envoy allows a minimum of 0, which asks for no more than one of 1.
+    let least = |key: &str| whole(key).map(|count| count.max(1));
     let success_rate = FlowMap::default()
         .with_some("factor", factor)
-        .with_some("minimum_hosts", count("success_rate_minimum_hosts"))
-        .with_some("request_volume", count("success_rate_request_volume"));
+        .with_some("minimum_hosts", least("success_rate_minimum_hosts"))
+        .with_some("request_volume", least("success_rate_request_volume"));
     let success_rate = if enforced("success_rate", 100) {
         success_rate.non_empty().map(|keys| keys.to_string())
     } else {
@@ -75,7 +76,6 @@ pub(super) fn read(detection: &Node, panic: Option<String>, system: &mut System)
     let threshold = detection.get("failure_percentage_threshold").percent();
     let threshold = enforced("failure_percentage", 0).then(|| {
         let threshold = threshold.unwrap_or("85%".into());
-        let least = |key: &str| whole(key).map(|count| count.max(1));
         let keys = FlowMap::new("threshold", &threshold)
             .with_some("minimum_hosts", least("failure_percentage_minimum_hosts"))
             .with_some("request_volume", least("failure_percentage_request_volume"));

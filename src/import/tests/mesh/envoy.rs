@@ -252,6 +252,15 @@ fn ejection_keeps_its_minimums_and_its_answer_to_checks() {
 }
 
 #[test]
+fn a_minimum_of_zero_hosts_is_not_the_default() {
+    let detection = "outlier_detection: {success_rate_minimum_hosts: 0}";
+    has(
+        &envoy("", "", detection).0,
+        &["success_rate: {minimum_hosts: 1}"],
+    );
+}
+
+#[test]
 fn balancers_keep_their_settings() {
     for (cluster, right) in [
         (

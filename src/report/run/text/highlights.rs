@@ -158,25 +158,21 @@ pub(crate) fn backlogs(record: &RunRecord) -> Vec<(&str, String)> {
     lines.collect()
 }
 
-/// For each kind of discovery, the service whose callers need longest.
+/// For each kind of discovery, the service whose dead instances stay longest in the lists of their callers.
 fn detection(record: &RunRecord) -> impl Iterator<Item = String> {
     let times = record.discovery.iter().filter_map(|(name, entry)| {
-        Some((
-            name,
-            entry.word("kind"),
-            entry.mean("down_detected_ms.max")?,
-        ))
+        // A crash that nobody notices has only the first of these, and a pause only the second.
+        let keys = ["down_listed_ms.max", "down_detected_ms.max"].into_iter();
+        let times = keys.filter_map(|key| Some((key, entry.mean(key)?)));
+        let (key, ms) = times.max_by(|a, b| a.1.total_cmp(&b.1))?;
+        Some((name, entry.word("kind"), ms, longest(record, entry, key)?))
     });
-    let longest = times
-        .filter(|(_, kind, ms)| *kind != "static" && *ms > 0.0)
+    let slowest = times
+        .filter(|(_, kind, ms, _)| *kind != "static" && *ms > 0.0)
         .sorted_by(|a, b| b.2.total_cmp(&a.2))
-        .unique_by(|(_, kind, _)| *kind);
-    longest.map(|(name, kind, ms)| {
-        format!(
-            "with `{kind}` discovery, callers that notice a dead instance of `{name}` take up to {}{}",
-            milliseconds(ms),
-            of_maximum(record, &record.discovery[name], "down_detected_ms.max")
-        )
+        .unique_by(|(_, kind, ..)| *kind);
+    slowest.map(|(name, kind, _, time)| {
+        format!("with `{kind}` discovery, callers still list a dead instance of `{name}` for up to {time}")
     })
 }
 

@@ -9,7 +9,7 @@ use crate::style::Tone;
 use crate::units::{joined, only_if, plural};
 use itertools::Itertools;
 use study::objectives::Verdict;
-use study::{Consequence, Consequences, Figure, Subject};
+use study::{Consequence, Consequences, Effect, Figure, Subject};
 
 /// Some rows of a table, in its order. Each says whether it is a price of the first setting.
 pub(crate) struct Rows<'a> {
@@ -198,10 +198,7 @@ impl<'a> Rows<'a> {
                 has_verdict(Verdict::Missed),
                 "✗ misses an SLO, or is lasting harm.",
             ),
-            only_if(
-                has_verdict(Verdict::Unclear),
-                "? means that these runs cannot tell.",
-            ),
+            only_if(has_verdict(Verdict::Unclear), "? may miss an SLO."),
             only_if(
                 self.rows.iter().any(|it| it.1),
                 "! is a price of the first column.",
@@ -210,10 +207,14 @@ impl<'a> Rows<'a> {
                 has(&|row| row.cells.iter().any(|it| it.collapses.is_some())),
                 "Brackets count the runs that collapse.",
             ),
+            only_if(
+                has(&is_latency) && self.table.rows.iter().any(misses_availability),
+                "Latencies leave out the requests that fail.",
+            ),
             only_if(has(&is_counted), "Counts are means of the runs."),
             only_if(
                 has(&|row| row.cells.iter().any(|it| it.is_unrecovered())),
-                "Some runs end before a recovery; a longer `run.duration` may show one.",
+                "A time to recover counts only runs that recover before their end; with a longer `run.duration`, more may.",
             ),
             only_if(
                 has(&|row| Figure::of_metric(&row.metric) == Some(Figure::LostWork)),
@@ -226,6 +227,15 @@ impl<'a> Rows<'a> {
         ];
         joined(&sentences, " ")
     }
+}
+
+fn is_latency(row: &Consequence) -> bool {
+    matches!(Figure::of_metric(&row.metric), Some(Figure::Latency(_)))
+}
+
+fn misses_availability(row: &Consequence) -> bool {
+    Figure::of_metric(&row.metric) == Some(Figure::Availability)
+        && row.cells.iter().any(Effect::is_missed)
 }
 
 /// A line for each row and setting, with all that the price and the choice follow from.

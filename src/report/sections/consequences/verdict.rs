@@ -58,22 +58,27 @@ fn standing(table: &Consequences) -> (Tone, String) {
     };
     let is_common =
         |row: &Consequence| row.cells.len() > 1 && row.cells.iter().all(Effect::is_missed);
-    let it = if with(Verdict::Missed).all(is_common) {
-        "Each setting"
-    } else {
-        "It"
-    };
+    let are_common = with(Verdict::Missed).all(is_common);
+    let it = if are_common { "Each setting" } else { "It" };
     let text = match (&slos[..], &harms[..]) {
-        ([], []) if with(Verdict::Unclear).next().is_some() => {
-            "These runs cannot tell whether it meets its SLOs.".to_owned()
-        }
+        ([], []) if with(Verdict::Unclear).next().is_some() => "It may miss an SLO.".to_owned(),
         ([], []) if table.has_slos => return (Tone::Good, "It meets its SLOs.".to_owned()),
         ([], []) => return (Tone::Plain, "The model has no SLOs.".to_owned()),
         ([], _) => format!("{it} does lasting harm{}.", within(&harms)),
         (_, []) => format!("{it} misses an SLO{}.", within(&slos)),
         _ => format!("{it} misses an SLO, and does lasting harm."),
     };
-    (Tone::Warning, text)
+    let all_miss = (0..table.settings.len()).all(|at| misses_an_slo(table, at));
+    let others = only_if(
+        all_miss && !are_common && table.settings.len() > 1,
+        "No setting meets all SLOs.".to_owned(),
+    );
+    (Tone::Warning, joined(&[text, others], " "))
+}
+
+fn misses_an_slo(table: &Consequences, setting: usize) -> bool {
+    let mut slos = table.rows.iter().filter(|row| row.subject != Subject::Harm);
+    slos.any(|row| row.cells[setting].is_missed())
 }
 
 /// The price of the first setting, the weightiest row first: objections, misses, and then by subject and by size.

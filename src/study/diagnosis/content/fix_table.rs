@@ -8,6 +8,7 @@ use crate::record::keywords::keywords;
 use crate::record::ranking::{Lead, RankInput};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 keywords! {
     /// A condition under which a fix is tested.
@@ -135,6 +136,9 @@ pub struct FixTable {
     /// What `harder_triggers` changes: each key with its value in the model, and the harder one.
     #[serde(default)]
     pub doubled: Vec<[String; 3]>,
+    /// By the path of each fault and deployment, such as `faults.0`: its file and line.
+    #[serde(default)]
+    pub event_locations: BTreeMap<String, String>,
     /// What each fix does and costs, as `compare` has it; null without a fix, and in results of older versions.
     #[serde(default)]
     pub consequences: Option<Consequences>,

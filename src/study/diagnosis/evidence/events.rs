@@ -133,6 +133,13 @@ pub(crate) fn event_starts(record: &RunRecord) -> Vec<usize> {
     Vec::from_iter(starts.map(|start_s| window_at(record, start_s)).sorted())
 }
 
+/// The windows in which faults end that strike at a set time.
+pub(crate) fn event_ends(record: &RunRecord) -> impl Iterator<Item = usize> {
+    let faults = Event::all(record, 0.0)
+        .filter(|event| event.kind == EventKind::Fault && !event.recurs(record));
+    faults.filter_map(|fault| Some(window_at(record, fault.ended_s(record)?)))
+}
+
 /// The times in which a service was without a leader, in the first replication.
 pub(crate) fn leaderless<'a>(
     record: &'a RunRecord,

@@ -1,9 +1,9 @@
 //! The time before the first trigger of a run, and the episodes of slow or degraded work after it.
 
 use super::bursts::{MIN_REQUESTS, is_burst, join, threshold};
-use super::events::{event_starts, measured, window_at};
+use super::events::{event_ends, event_starts, measured, window_at};
 use crate::record::RunRecord;
-use itertools::Itertools;
+use itertools::{Itertools, chain};
 use std::ops::Range;
 
 /// So many times the usual share is a rise, however large that share is.
@@ -116,9 +116,9 @@ pub(crate) fn gaps(
     Vec::from_iter(gaps.filter(|gap| episodes.iter().all(|range| !range.contains(&gap.start))))
 }
 
-/// Stretches in the order of time, grouped by the last event before them.
+/// Stretches in the order of time, grouped by the last start or end of an event before them.
 fn by_event(record: &RunRecord, stretches: Vec<Range<usize>>) -> Vec<Vec<Range<usize>>> {
-    let events = event_starts(record);
+    let events = Vec::from_iter(chain(event_starts(record), event_ends(record)).sorted());
     let eras = (stretches.into_iter())
         .chunk_by(|stretch| events.partition_point(|start| *start <= stretch.start));
     Vec::from_iter(eras.into_iter().map(|(_, own)| own.collect()))

@@ -207,12 +207,18 @@ impl<'a> View<'a> {
             && (stands_out(own, all) || own_queue >= (MIN_SHARE_OF_QUEUE * queue).max(1.0))
     }
 
-    /// Whether instances of a service are down at the end, and self-preservation has kept them in its registry.
+    /// Whether self-preservation keeps dead instances of a service in its registry. That is so if one crash is enough for it, and
+    /// these windows last longer than a lease, and than callers needed for any crash that they did notice.
     pub(crate) fn is_kept_in_registry(&self, service: &str) -> bool {
         let registry = self.record.discovery.get(service);
-        registry.is_some_and(|registry| registry.count("down_detected_ms.count") == 0)
-            && self.has(service, Feature::SelfPreservation)
-            && Self::at_end(self.record).instances_up(service).is_some()
+        let noticed_ms = registry.and_then(|registry| registry.mean("down_detected_ms.max"));
+        let mut keys = ["lease.expiry", "discovery.lease_expiration_duration"].into_iter();
+        // Eureka counts the expiry twice.
+        let lease_ms = keys.find_map(|key| Some(2.0 * self.amount(key, service)?));
+        let length_ms = Some(1e3 * (self.end_s() - self.start_s()));
+        self.has(service, Feature::SelfPreservation)
+            && length_ms > noticed_ms
+            && length_ms > lease_ms
     }
 
     /// The call of the start-up steps of a service that failed most often, or else hangs most often.

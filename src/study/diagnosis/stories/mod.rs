@@ -140,7 +140,9 @@ impl<'a> Group<'a> {
         let goes_on = own_event.is_none()
             && cause == own_cause
             && (all.start..=all.end + MAX_QUIET_WINDOWS).contains(&own.start);
-        if is_alike && (has_same_start || goes_on) {
+        // What follows the end of a fault for another reason, such as the return of an old leader, is a story of its own.
+        let is_aftermath = cause != own_cause && follows_the_end(incident, lead);
+        if is_alike && (has_same_start && !is_aftermath || goes_on) {
             *all = all.start.min(own.start)..all.end.max(own.end);
         } else if !is_inside || !has_same_start && own_event.is_some() {
             // A few slow requests after much more harm of the same trigger are no story.
@@ -149,6 +151,15 @@ impl<'a> Group<'a> {
         self.incidents.push((position, incident));
         true
     }
+}
+
+/// Whether the trigger of two incidents ends in the time between them.
+fn follows_the_end(later: &Incident, earlier: &Incident) -> bool {
+    let ended_s = triggers(later).next().and_then(|trigger| trigger.ended_s);
+    let gap = earlier.span_s.zip(later.span_s);
+    ended_s
+        .zip(gap)
+        .is_some_and(|(ended_s, ([_, from_s], [to_s, _]))| from_s < ended_s && ended_s <= to_s)
 }
 
 fn is_more_than_chance(record: &RunRecord, burst: &Incident, before: &Range<usize>) -> bool {
@@ -285,6 +296,11 @@ fn story(diagnosis: &Diagnosis, group: &Group<'_>, before: &View<'_>) -> Story {
     let is_background =
         when == When::Always && group.windows.is_none() && !before.windows.is_empty();
     let during = match &group.windows {
+        // Like the SLOs, what is always there leaves out the warm-up.
+        Some(_) if when == When::Always => View {
+            record,
+            windows: measured,
+        },
         Some(windows) => View {
             record,
             windows: windows.clone(),

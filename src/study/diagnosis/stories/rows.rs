@@ -157,6 +157,10 @@ impl Comparison<'_> {
             (column, before) => before.map_or(0.0, |before| value(before, column)),
         };
         let during = value(self.during, gauge.column);
+        // Less use of a resource is a consequence of trouble elsewhere, and no evidence that this one ran out.
+        if matches!(gauge.column, Column::InUse | Column::Utilization) && during < other {
+            return false;
+        }
         let larger = other.max(during);
         larger >= MIN_FIGURE && (during - other).abs() >= MIN_CHANGE * larger
     }

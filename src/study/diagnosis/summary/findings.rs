@@ -93,7 +93,14 @@ fn kept_in_registry(view: &View<'_>, name: &str) -> Option<Finding> {
     let words = format!(
         "callers never learn that instances of `{name}` are down: self-preservation keeps them in the registry"
     );
-    view.is_kept_in_registry(name)
+    let is_unnoticed = view
+        .record
+        .discovery
+        .get(name)?
+        .count("down_detected_ms.count")
+        == 0
+        && View::at_end(view.record).instances_up(name).is_some();
+    (is_unnoticed && view.is_kept_in_registry(name))
         .then(|| Finding::new(FindingKind::Unnoticed, name, words))
 }
 

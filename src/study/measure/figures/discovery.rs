@@ -9,6 +9,7 @@ use clock::{Duration, Instant};
 use cluster::DiscoveryFact;
 use model::Discovery as Method;
 use stats::Gauge;
+use std::collections::BTreeMap;
 
 /// Counts the events in the discovery of one service.
 #[derive(Clone, Default)]
@@ -23,6 +24,8 @@ pub(crate) struct DiscoveryRecorder {
     /// Excluded instances, summed over all callers.
     left_out: Gauge,
     left_out_before: u128,
+    /// By the time of a crash: how many callers still list its instances.
+    dead_listed: BTreeMap<Instant, u32>,
 }
 
 /// What happened after the warm-up.
@@ -31,6 +34,8 @@ struct DiscoveryCounts {
     messages: u64,
     false_positives: u64,
     crashes: Delays,
+    /// The longest time for which a caller has listed a dead instance, whether or not it noticed in the end.
+    longest_dead_listed: Option<Duration>,
 }
 
 /// The times until callers have noticed events of one kind.
@@ -84,6 +89,20 @@ impl DiscoveryRecorder {
                 let others = self.left_out.level() - u64::from(before);
                 self.left_out.set(now.as_nanos(), others + u64::from(after));
             }
+            DiscoveryFact::DeadListed {
+                since,
+                is_listed: true,
+            } => *self.dead_listed.entry(since).or_default() += 1,
+            DiscoveryFact::DeadListed {
+                since,
+                is_listed: false,
+            } => {
+                self.dead_listed
+                    .entry(since)
+                    .and_modify(|callers| *callers -= 1);
+                let time = is_warm.then(|| now.since(since));
+                counts.longest_dead_listed = counts.longest_dead_listed.max(time);
+            }
             _ if !is_warm => {}
             DiscoveryFact::Message => counts.messages += 1,
             DiscoveryFact::FalseAlarm => counts.false_positives += 1,
@@ -100,8 +119,13 @@ impl DiscoveryRecorder {
         let whole = f64::from(self.watchers) * seconds;
         let left_out = self.left_out.integral(end.as_nanos()) - self.left_out_before;
         let left_out = per(left_out as f64 / 1e9, whole);
+        let oldest = self.dead_listed.iter().find(|(_, callers)| **callers > 0);
+        let still_listed = oldest.map(|(since, _)| end.since(*since));
         Discovery {
-            counts: self.counts,
+            counts: DiscoveryCounts {
+                longest_dead_listed: self.counts.longest_dead_listed.max(still_listed),
+                ..self.counts
+            },
             starts: self.starts,
             stops: self.stops,
             known: left_out.map(|left_out| f64::from(self.instances) - left_out),
@@ -123,9 +147,11 @@ pub(super) fn kind() -> ComponentKind {
             "How often a caller removed a crashed instance while it was still down and in rotation. With a `preset`, a paused one counts, too",
         );
     t.time("down_detected_ms.mean", |d| d.counts.crashes.mean_ms())
-        .help("Time from a crash to its detection");
+        .help("Time from a crash to its detection, of the crashes that were detected");
     t.time("down_detected_ms.max", |d| d.counts.crashes.max_ms())
         .help("Longest time from a crash to its detection");
+    t.time("down_listed_ms.max", |d| Some(d.counts.longest_dead_listed?.as_millis_f64()))
+        .help("Longest time for which a caller still listed an instance that was down: until it noticed, the instance was back, or the run ended");
     t.sum("false_positives", Less, |d| d.counts.false_positives)
         .help("How often a caller removed an instance that was up or, without a `preset`, only paused");
     t.sum("messages", Less, |d| d.counts.messages).help(

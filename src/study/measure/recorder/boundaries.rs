@@ -12,7 +12,7 @@ use crate::measure::sections::Totals;
 use crate::measure::windows::{EdgeWindow, QUANTILES, WorkloadWindow};
 use clock::Instant;
 use cluster::{Counters, Latencies};
-use stats::Histogram;
+use stats::{Histogram, SparseHistogram};
 
 impl Recorder<'_> {
     /// The end of the current window; never, if nothing is recorded by window.
@@ -161,9 +161,14 @@ impl Recorder<'_> {
                 overdue: above(self.overdue_after[workload].as_nanos()),
                 ..Default::default()
             };
-            if let Some(quantiles) = close_latencies(latencies, &mut self.latencies[workload]) {
+            let of_window = close_latencies(latencies, &mut self.latencies[workload]);
+            if let Some(quantiles) = of_window.quantiles(QUANTILES) {
                 row.measure(quantiles);
             }
+            if self.windowed.resources {
+                self.windows.latencies[workload].push(SparseHistogram::of(of_window));
+            }
+            of_window.clear();
             rows.push(row);
         }
         for (queue, rows) in self.queues.iter_mut().zip(&mut self.windows.queues) {
@@ -215,19 +220,16 @@ impl Recorder<'_> {
     }
 }
 
-/// Takes the quantiles of a window's successful requests, adds these to the measured ones, and starts the next
-/// window.
-fn close_latencies(
-    latencies: &mut Latencies,
+/// Adds the latencies of a window to the measured ones, and returns them together with those of the warm-up.
+fn close_latencies<'a>(
+    latencies: &'a mut Latencies,
     measured: &mut Histogram,
-) -> Option<[u64; QUANTILES.len()]> {
+) -> &'a mut Histogram {
     let [early, late] = &mut latencies.recent;
     measured.merge(late);
     if !early.is_empty() {
         late.merge(early);
         early.clear();
     }
-    let quantiles = late.quantiles(QUANTILES);
-    late.clear();
-    quantiles
+    late
 }

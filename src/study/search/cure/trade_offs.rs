@@ -66,13 +66,11 @@ pub(super) fn measured(today: &Variant<'_>, changed: &Variant<'_>) -> Vec<String
             .is_none();
         let [was_late, is_late] = [today, changed].map(|runs| late_share(runs, workload));
         let longer = rise(p99, |old| (LONGER_FACTOR * old).max(old + LONGER_MS))
-            .filter(|_| !model.has_sessions(id) && !replaces_failures);
-        if let Some((old, new)) = longer {
-            let [old, new] = [old, new].map(|ms| written(Dimension::Duration, ms, 2));
-            all.push(format!("the p99 of `{name}` rises from {old} to {new}"));
-        }
-        // The share stands beside any p99, so that the prices of all fixes have one unit.
-        let least = TOLERANCE.max(UNNOTICED * was_late) * f64::from(longer.is_none());
+            .filter(|_| !model.has_sessions(id))
+            .map(|(old, new)| [old, new].map(|ms| written(Dimension::Duration, ms, 2)));
+        let waits_longer = longer.is_some() && !replaces_failures;
+        // The share comes first, so that the prices of all fixes have one unit.
+        let least = TOLERANCE.max(UNNOTICED * was_late) * f64::from(!waits_longer);
         if is_late > was_late + least {
             let limit = written(
                 Dimension::Duration,
@@ -80,9 +78,14 @@ pub(super) fn measured(today: &Variant<'_>, changed: &Variant<'_>) -> Vec<String
                 2,
             );
             let share = percent(is_late);
+            let tail = longer.map_or_else(String::new, |[old, new]| {
+                format!(", and their p99 rises from {old} to {new}")
+            });
             all.push(format!(
-                "{share} % of the requests of `{name}` take over {limit}"
+                "{share} % of the requests of `{name}` take over {limit}{tail}"
             ));
+        } else if let Some([old, new]) = longer.filter(|_| waits_longer) {
+            all.push(format!("the p99 of `{name}` rises from {old} to {new}"));
         }
         // Latencies count from when a request is sent, and users wait from when they want it.
         if let Some(changed) = changed.model.workloads.get(id)

@@ -21,8 +21,8 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 /// The first replication of a search, and the first that confirms. All others of a review begin at 0.
-const LOOKS: u32 = 1000;
-const FRESH: u32 = 2000;
+const FIRST_RUN_OF_SEARCH: u32 = 1000;
+const FIRST_RUN_OF_CONFIRMATION: u32 = 2000;
 /// The most pairs of replications that confirm a gain in downtime, which hardly varies, and one in lost work.
 const MAX_PAIRS: (u32, u32) = (3, 12);
 /// A change costs capacity if the SLOs are certainly missed with it at this share of today's capacity.
@@ -41,8 +41,8 @@ impl Seeds {
     ) -> Gauged {
         let (mut pairs, mut gain) = (Vec::new(), None);
         for number in match self {
-            Self::Search => LOOKS..LOOKS + 1,
-            Self::Fresh => FRESH..FRESH + most,
+            Self::Search => FIRST_RUN_OF_SEARCH..FIRST_RUN_OF_SEARCH + 1,
+            Self::Fresh => FIRST_RUN_OF_CONFIRMATION..FIRST_RUN_OF_CONFIRMATION + most,
         } {
             let Some(pair) = pair(number)? else {
                 return Ok(None);
@@ -122,7 +122,7 @@ impl<'a> OfCapacity<'a> {
         if self.judge(load, changes)?.holds() {
             return Ok(None);
         }
-        let effort = Effort::CONFIRM_FIX.numbered_from(FRESH);
+        let effort = Effort::CONFIRM_FIX.numbered_from(FIRST_RUN_OF_CONFIRMATION);
         if test(changes, effort)?.judgement.verdict != Verdict::Missed
             || !test(&[], effort)?.judgement.holds()
         {
@@ -215,7 +215,7 @@ impl<'a> OfOutages<'a> {
             costliest(self.classes.0.iter(), TOGETHER).cloned().unzip();
         let others = (self.today - today.iter().sum::<f64>()).max(0.0);
         Ok(self
-            .minutes(changes, &classes, LOOKS)?
+            .minutes(changes, &classes, FIRST_RUN_OF_SEARCH)?
             .map(|minutes| others + minutes))
     }
 

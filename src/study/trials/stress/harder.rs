@@ -3,12 +3,14 @@
 //! A config change, a recorded load or delay, and a crash without an end have no size, and so do not get harder.
 
 use crate::diagnosis::content::fix_table::Stress;
+use crate::record::limits::short_location;
 use crate::trials::bench::Bench;
 use crate::trials::conditions::{Conditions, LoadLevel};
 use crate::trials::quantity::{number, written};
 use crate::trials::times::Times;
 use itertools::{Itertools, chain};
-use model::{Dimension, Key, Loaded, Set, keys_within, parse_quantity};
+use model::{Dimension, Key, Loaded, Set, keys_within, parse_quantity, timeline};
+use std::collections::BTreeMap;
 
 /// A real processor drifts by so much within an hour.
 const SLOWER: f64 = 1.2;
@@ -53,6 +55,17 @@ pub(crate) fn doubled(loaded: &Loaded) -> Vec<[String; 3]> {
         let today = loaded.sources.value(&set.path).unwrap_or_default();
         [set.path, today, set.value]
     }))
+}
+
+/// The file and line of each fault and deployment, by its path. These have no names, unlike workloads and services.
+pub(crate) fn event_locations(Loaded { model, sources }: &Loaded) -> BTreeMap<String, String> {
+    let events = timeline(model).into_iter();
+    let unnamed = events.filter(|event| !event.path.starts_with("workloads."));
+    let located = unnamed.filter_map(|event| {
+        let location = short_location(&sources.locate(&event.path)?)?;
+        Some((event.path, location))
+    });
+    located.collect()
 }
 
 /// Scales faults, releases, batches and steps in the load. A rollout gets harder by slower starts and colder code.
