@@ -144,7 +144,7 @@ fn headline(explanation: &Explanation, diagnosis: &Diagnosis, most: usize, doc: 
                 Role::Title,
                 Tone::Warning,
                 0,
-                &format!("? {text}, too close to tell"),
+                &format!("? {text}, which may be a miss"),
             );
         }
     }

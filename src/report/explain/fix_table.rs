@@ -100,12 +100,11 @@ fn doubled(table: &FixTable) -> Option<String> {
     let mut cells = table.today.iter();
     let cell = cells.find(|cell| cell.condition == Stress::HarderTriggers)?;
     let changes = table.doubled.iter().map(|[path, today, new]| {
-        let mut events = table.event_locations.iter();
-        let located = events.find_map(|(event, location)| {
-            Some((path.strip_prefix(event)?.strip_prefix('.')?, location))
-        });
+        let mut events = table.event_names.iter();
+        let located = events
+            .find_map(|(event, name)| Some((path.strip_prefix(event)?.strip_prefix('.')?, name)));
         match located {
-            Some((key, location)) => format!("`{key}` {today} → {new} ({location})"),
+            Some((key, name)) => format!("`{key}` {today} → {new} ({name})"),
             None => format!("`{path}` {today} → {new}"),
         }
     });

@@ -55,9 +55,16 @@ impl Combined<'_> {
                 (_, Total::Mean(ratio)) => {
                     Some(Value::Estimate(Estimate::of(&ratio.summary(), row.unit)))
                 }
+                (_, Total::Highest(highest)) => highest.map(|_| Value::Number(highest)),
                 (Aggregation::Pooled, _) => Some(Value::Number(row.value(&self.all, number))),
                 (Aggregation::Kinds, _) => Some(Value::Kinds(kinds(row, totals.of(kind, number)))),
-                (Aggregation::OneKind | Aggregation::Sum | Aggregation::Mean, _) => None,
+                (
+                    Aggregation::OneKind
+                    | Aggregation::Sum
+                    | Aggregation::Mean
+                    | Aggregation::Highest,
+                    _,
+                ) => None,
             };
             let is_empty = matches!(value, Some(Value::Estimate(Estimate { mean: None, .. })));
             let value = value.filter(|_| !is_empty || row.measured.is_none())?;

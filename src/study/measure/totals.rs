@@ -29,6 +29,7 @@ pub(crate) enum Total {
     /// `None` if no replication has a value.
     Sum(Option<u64>),
     Mean(Ratio),
+    Highest(Option<f64>),
 }
 
 impl Totals {
@@ -92,6 +93,7 @@ impl Total {
             Aggregation::OneKind => Self::Sum(None),
             Aggregation::Sum if row.applies_to(parts, number) => Self::Sum(None),
             Aggregation::Mean if row.applies_to(parts, number) => Self::Mean(Ratio::default()),
+            Aggregation::Highest => Self::Highest(None),
             _ => Self::Unused,
         }
     }
@@ -103,6 +105,10 @@ impl Total {
                 for count in replications.iter().filter_map(|one| row.value(one, number)) {
                     *sum.get_or_insert(0) += count as u64;
                 }
+            }
+            Self::Highest(highest) => {
+                let values = replications.iter().filter_map(|one| row.value(one, number));
+                *highest = values.chain(*highest).reduce(f64::max);
             }
             Self::Mean(ratio) => {
                 let divisor = row.divisor();

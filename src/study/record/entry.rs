@@ -79,6 +79,16 @@ impl Entry {
         }
     }
 
+    /// The key of the highest value that any run has for a maximum.
+    pub(crate) fn worst_run(key: &str) -> String {
+        format!("worst_run.{key}")
+    }
+
+    /// A maximum over all runs. Results of versions before 0.5.0 may have only the mean of the runs' maxima.
+    pub fn maximum(&self, key: &str) -> Option<f64> {
+        self.mean(&Self::worst_run(key)).or_else(|| self.mean(key))
+    }
+
     /// Counts by kind; `None` if there are none.
     pub fn kinds(&self, key: &str) -> Option<&BTreeMap<String, u64>> {
         match self.get(key)? {

@@ -41,9 +41,10 @@ pub(crate) fn contributions(runs: &[ReplicationResult], metric: usize) -> Vec<Op
     )
 }
 
-/// The words after the maximum with this key in a sentence. A maximum that is pooled over all runs needs none.
+/// The words after [`Entry::maximum`] in a sentence, if that is only a mean.
 pub fn of_maximum(record: &RunRecord, entry: &Entry, key: &str) -> &'static str {
-    if record.replications > 1 && matches!(entry.get(key), Some(Value::Estimate(_))) {
+    let is_mean = matches!(entry.get(key), Some(Value::Estimate(_)));
+    if record.replications > 1 && is_mean && entry.get(&Entry::worst_run(key)).is_none() {
         " in the average run"
     } else {
         ""
@@ -84,7 +85,7 @@ mod tests {
 }
 
 #[test]
-fn a_maximum_of_all_runs_is_not_called_a_mean() {
+fn a_maximum_is_that_of_all_runs() {
     let model = crate::testing::model(
         "run: {duration: 10s, replications: 3}
 services:
@@ -104,11 +105,8 @@ faults: [{at: 5s, crash: {leader: db}}]",
         ),
         (&record.queues["jobs"], "depth.max", "queues.jobs.depth.max"),
     ] {
-        let is_mean = entry.mean(key) == record.metrics[metric].mean;
-        assert_eq!(
-            !of_maximum(&record, entry, key).is_empty(),
-            is_mean,
-            "{key}"
-        );
+        // No run's maximum equals that of another, so the highest is above their mean.
+        assert!(entry.maximum(key) > record.metrics[metric].mean, "{key}");
+        assert_eq!(of_maximum(&record, entry, key), "");
     }
 }

@@ -2,6 +2,11 @@
 
 use crate::support::{folder, stormglass};
 
+fn shipped(name: &str) -> String {
+    let folder = env!("CARGO_MANIFEST_DIR");
+    std::fs::read_to_string(format!("{folder}/../../models/{name}.yaml")).unwrap()
+}
+
 /// The page of one run, without its line breaks.
 fn page(model: &str) -> String {
     let dir = folder(&[("m.yaml", model)]);
@@ -19,11 +24,7 @@ fn a_missed_latency_is_not_blamed_on_rejected_calls() {
 
 #[test]
 fn a_leader_that_returns_after_its_start_up_is_a_trigger() {
-    let file = concat!(
-        env!("CARGO_MANIFEST_DIR"),
-        "/../../models/failover_paxos.yaml"
-    );
-    let page = page(&std::fs::read_to_string(file).unwrap());
+    let page = page(&shipped("failover_paxos"));
     assert!(page.contains("when it returns"), "{page}");
     assert!(!page.contains("No trigger is known"), "{page}");
 }
@@ -79,10 +80,7 @@ faults: [{at: 10s, pause: {service: db}}]
 /// The leader is down from 60 to 75 s, and needs 5 s to start.
 #[test]
 fn a_crash_and_the_return_from_it_are_two_incidents() {
-    let dir = folder(&[(
-        "m.yaml",
-        include_str!("../../../../models/failover_paxos.yaml"),
-    )]);
+    let dir = folder(&[("m.yaml", &shipped("failover_paxos"))]);
     let (page, _) = stormglass(dir.path(), "run m.yaml", 0);
     let starts = ["1:00–1:0", "1:20–1:2"];
     let has = |start| page.lines().any(|line| line.starts_with(start));
@@ -104,7 +102,7 @@ workloads: {users: {target: api.get, arrivals: {poisson: {rate: 30/s}}}}
 /// The callee is idle while the circuit breaker is open.
 #[test]
 fn falling_utilization_is_no_evidence_of_an_overload() {
-    let page = page(include_str!("../../../../models/which_breaker.yaml"));
+    let page = page(&shipped("which_breaker"));
     assert!(page.contains("open breakers of"), "{page}");
     assert!(!page.contains("workers of callee"), "{page}");
 }

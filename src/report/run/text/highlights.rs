@@ -49,7 +49,7 @@ fn counted(record: &RunRecord, sum: u64, noun: &str) -> String {
 
 /// A maximum in milliseconds.
 fn longest(record: &RunRecord, entry: &Entry, key: &str) -> Option<String> {
-    Some(milliseconds(entry.mean(key)?) + of_maximum(record, entry, key))
+    Some(milliseconds(entry.maximum(key)?) + of_maximum(record, entry, key))
 }
 
 fn in_doubt(record: &RunRecord, name: &str, step: &Entry) -> Option<String> {
@@ -127,7 +127,7 @@ pub(crate) fn backlogs(record: &RunRecord) -> Vec<(&str, String)> {
     let peaks = record
         .queues
         .iter()
-        .filter_map(|(name, queue)| Some((name, queue, queue.mean("depth.max")?)));
+        .filter_map(|(name, queue)| Some((name, queue, queue.maximum("depth.max")?)));
     let largest = peaks
         .filter(|(.., peak)| *peak >= MIN_BACKLOG)
         .sorted_by(|a, b| b.2.total_cmp(&a.2));
@@ -160,19 +160,23 @@ pub(crate) fn backlogs(record: &RunRecord) -> Vec<(&str, String)> {
 
 /// For each kind of discovery, the service whose dead instances stay longest in the lists of their callers.
 fn detection(record: &RunRecord) -> impl Iterator<Item = String> {
+    const NOTICED: &str = "down_detected_ms.max";
+    const LISTED: &str = "down_listed_ms.max";
     let times = record.discovery.iter().filter_map(|(name, entry)| {
-        // A crash that nobody notices has only the first of these, and a pause only the second.
-        let keys = ["down_listed_ms.max", "down_detected_ms.max"].into_iter();
-        let times = keys.filter_map(|key| Some((key, entry.mean(key)?)));
-        let (key, ms) = times.max_by(|a, b| a.1.total_cmp(&b.1))?;
-        Some((name, entry.word("kind"), ms, longest(record, entry, key)?))
+        let [noticed, listed] = [NOTICED, LISTED].map(|key| entry.maximum(key));
+        let key = if listed > noticed { LISTED } else { NOTICED };
+        Some((name, entry.word("kind"), entry.maximum(key)?, key))
     });
     let slowest = times
         .filter(|(_, kind, ms, _)| *kind != "static" && *ms > 0.0)
         .sorted_by(|a, b| b.2.total_cmp(&a.2))
         .unique_by(|(_, kind, ..)| *kind);
-    slowest.map(|(name, kind, _, time)| {
-        format!("with `{kind}` discovery, callers still list a dead instance of `{name}` for up to {time}")
+    slowest.filter_map(|(name, kind, _, key)| {
+        let time = longest(record, &record.discovery[name], key)?;
+        Some(match key {
+            NOTICED => format!("with `{kind}` discovery, callers take up to {time} to notice a dead instance of `{name}`"),
+            _ => format!("`{kind}` discovery does not remove an instance of `{name}` in all the {time} for which it is down"),
+        })
     })
 }
 

@@ -70,16 +70,19 @@ pub(super) fn write(record: &RunRecord, most: usize, doc: &mut Document) {
     let by_verdict = others.iter().map(|slo| slo.verdict).dedup_with_count();
     let mut counts = by_verdict.map(|(number, verdict)| match verdict {
         Verdict::Missed => format!("{number} missed"),
-        Verdict::Unclear => format!("{number} too close to tell"),
+        Verdict::Unclear => format!("{number} unclear"),
         Verdict::Met => format!("{number} met"),
     });
     doc.more(all.len(), most, &format!("SLOs: {}", counts.join(", ")));
 }
 
-/// The SLOs that the model states, and that can be missed.
+/// The SLOs that the model states. One that allows everything is left out, unless it is used to allow a loss.
 pub(crate) fn stated(record: &RunRecord) -> impl Iterator<Item = &ObjectiveRecord> + Clone {
     let allows_all = |slo: &ObjectiveRecord| {
-        slo.unit() == Unit::Ratio && slo.target == f64::from(!slo.is_least())
+        let has_no_loss = slo
+            .value
+            .is_none_or(|value| value == f64::from(slo.is_least()));
+        slo.unit() == Unit::Ratio && slo.target == f64::from(!slo.is_least()) && has_no_loss
     };
     record
         .slo

@@ -193,16 +193,14 @@ impl<'a> Rows<'a> {
         };
         let has_verdict =
             |verdict| has(&|row| row.cells.iter().any(|it| it.verdict == Some(verdict)));
+        let price = format!("! is a price of `{}`.", self.table.settings[0].name);
         let sentences = [
             only_if(
                 has_verdict(Verdict::Missed),
                 "✗ misses an SLO, or is lasting harm.",
             ),
             only_if(has_verdict(Verdict::Unclear), "? may miss an SLO."),
-            only_if(
-                self.rows.iter().any(|it| it.1),
-                "! is a price of the first column.",
-            ),
+            only_if(self.rows.iter().any(|it| it.1), price.as_str()),
             only_if(
                 has(&|row| row.cells.iter().any(|it| it.collapses.is_some())),
                 "Brackets count the runs that collapse.",
@@ -213,8 +211,12 @@ impl<'a> Rows<'a> {
             ),
             only_if(has(&is_counted), "Counts are means of the runs."),
             only_if(
+                has(&is_recovery),
+                "The time to recover counts from the end of the fault.",
+            ),
+            only_if(
                 has(&|row| row.cells.iter().any(|it| it.is_unrecovered())),
-                "A time to recover counts only runs that recover before their end; with a longer `run.duration`, more may.",
+                "Some runs end before a recovery, and have no such time; a longer `run.duration` may show one.",
             ),
             only_if(
                 has(&|row| Figure::of_metric(&row.metric) == Some(Figure::LostWork)),
@@ -227,6 +229,10 @@ impl<'a> Rows<'a> {
         ];
         joined(&sentences, " ")
     }
+}
+
+fn is_recovery(row: &Consequence) -> bool {
+    row.subject == Subject::Recovery
 }
 
 fn is_latency(row: &Consequence) -> bool {

@@ -122,7 +122,7 @@ fn contrast(table: &Consequences, word: &str, PriceItem { row, rival }: PriceIte
         label(table, row),
         only_if(
             table.settings.len() > 2,
-            format!(" of `{}`", table.settings[rival].name)
+            format!(" with `{}`", table.settings[rival].name)
         ),
     )
 }

@@ -9,7 +9,7 @@ use crate::diagnosis::evidence::events::measured;
 use crate::diagnosis::evidence::view::View;
 use crate::diagnosis::evidence::witness::Witness;
 use crate::record::mechanism::Mechanism as M;
-use crate::record::{DueKind, Feature};
+use crate::record::{CauseKind, DueKind, Feature};
 
 /// A saturated service that is offered less than this share of its capacity does not lack capacity.
 const LOW_LOAD: f64 = 0.5;
@@ -108,10 +108,23 @@ fn overload(case: &Case<'_>) -> Option<String> {
         case.most(|witness| View::at(view.record, witness.window).spike(at))
     {
         format!("a traffic spike of `{workload}` takes all {resource} of `{at}`")
+    } else if is_slowed(case) {
+        // Without a rerun, nothing tells whether the slow work alone would do the harm.
+        format!("the work of `{at}` is slow, and at times takes all of its {resource}")
     } else {
         format!("an instance of `{at}` at times has no free {resource}")
     };
     Some(case.with_holders(state))
+}
+
+/// Whether the requests wait behind work of the same service that a fault slows down.
+fn is_slowed(case: &Case<'_>) -> bool {
+    let slowed = case.most(|witness| {
+        let link = witness.event_link()?;
+        let is_work = link.at == case.at && link.what == CauseKind::Computing;
+        (is_work && link.event()?.kind == DueKind::Fault).then_some(())
+    });
+    slowed.is_some()
 }
 
 /// Whether the requests wait at instances that a release or a config change has given another number of workers.

@@ -136,9 +136,9 @@ pub struct FixTable {
     /// What `harder_triggers` changes: each key with its value in the model, and the harder one.
     #[serde(default)]
     pub doubled: Vec<[String; 3]>,
-    /// By the path of each fault and deployment, such as `faults.0`: its file and line.
+    /// By the path of each fault and deployment, such as `faults.0`: its file and line, or else its label.
     #[serde(default)]
-    pub event_locations: BTreeMap<String, String>,
+    pub event_names: BTreeMap<String, String>,
     /// What each fix does and costs, as `compare` has it; null without a fix, and in results of older versions.
     #[serde(default)]
     pub consequences: Option<Consequences>,

@@ -69,7 +69,7 @@ pub(crate) fn state(record: &RunRecord, name: &str) -> Option<String> {
                 && queue.mean("delay_ms.p99") > Some(OF_AN_ORDER * it.target)
         };
         let is_missed = is_missed || max >= MIN_BACKLOG && record.slo.iter().any(is_late_order);
-        let max = count(max);
+        let max = count(queue.maximum("depth.max")?);
         is_missed.then(|| {
             format!(
                 "messages of `{name}` are delayed, with up to {max} in the queue{}",

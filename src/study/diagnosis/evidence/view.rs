@@ -211,7 +211,7 @@ impl<'a> View<'a> {
     /// these windows last longer than a lease, and than callers needed for any crash that they did notice.
     pub(crate) fn is_kept_in_registry(&self, service: &str) -> bool {
         let registry = self.record.discovery.get(service);
-        let noticed_ms = registry.and_then(|registry| registry.mean("down_detected_ms.max"));
+        let noticed_ms = registry.and_then(|registry| registry.maximum("down_detected_ms.max"));
         let mut keys = ["lease.expiry", "discovery.lease_expiration_duration"].into_iter();
         // Eureka counts the expiry twice.
         let lease_ms = keys.find_map(|key| Some(2.0 * self.amount(key, service)?));

@@ -9,7 +9,7 @@ use crate::measure::key::Figure;
 use crate::measure::metrics::Better::Less;
 use crate::measure::metrics::{Better, Unit};
 use crate::measure::observed::{Observed, per};
-use crate::record::Resource;
+use crate::record::{Entry, Resource};
 use model::{LatencyQuantile, Model, QuantileLimits};
 use policy::Outcome;
 
@@ -157,6 +157,19 @@ impl<S: 'static> Table<S> {
         value: fn(&S) -> Option<f64>,
     ) -> Declared<'_> {
         self.row(key, unit, better, Aggregation::Pooled, value)
+    }
+
+    /// The highest value in any replication of the maximum with this key, whose own row is a mean.
+    pub(super) fn worst_run(&mut self, key: &str, unit: Unit, value: fn(&S) -> Option<f64>) {
+        self.row(
+            &Entry::worst_run(key),
+            unit,
+            Less,
+            Aggregation::Highest,
+            value,
+        )
+        .help("The highest value that any run has for this maximum")
+        .only_measured("where it was measured");
     }
 
     /// The share of the time in which a resource of the component was exhausted.

@@ -2,7 +2,7 @@
 
 use super::{ComponentKind, Table};
 use crate::measure::metrics::Better::{Less, Neither};
-use crate::measure::metrics::Unit::Count;
+use crate::measure::metrics::Unit::{Count, Milliseconds};
 use crate::measure::observed::per;
 use crate::record::Value;
 use clock::{Duration, Instant};
@@ -70,6 +70,12 @@ pub(crate) struct Discovery {
     stops: Delays,
     /// The number of instances that a caller knew: the mean over time and callers.
     known: Option<f64>,
+}
+
+impl Discovery {
+    fn listed_ms(&self) -> Option<f64> {
+        Some(self.counts.longest_dead_listed?.as_millis_f64())
+    }
 }
 
 impl DiscoveryRecorder {
@@ -150,8 +156,12 @@ pub(super) fn kind() -> ComponentKind {
         .help("Time from a crash to its detection, of the crashes that were detected");
     t.time("down_detected_ms.max", |d| d.counts.crashes.max_ms())
         .help("Longest time from a crash to its detection");
-    t.time("down_listed_ms.max", |d| Some(d.counts.longest_dead_listed?.as_millis_f64()))
+    t.time("down_listed_ms.max", Discovery::listed_ms)
         .help("Longest time for which a caller still listed an instance that was down: until it noticed, the instance was back, or the run ended");
+    t.worst_run("down_detected_ms.max", Milliseconds, |d| {
+        d.counts.crashes.max_ms()
+    });
+    t.worst_run("down_listed_ms.max", Milliseconds, Discovery::listed_ms);
     t.sum("false_positives", Less, |d| d.counts.false_positives)
         .help("How often a caller removed an instance that was up or, without a `preset`, only paused");
     t.sum("messages", Less, |d| d.counts.messages).help(

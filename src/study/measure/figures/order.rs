@@ -6,7 +6,7 @@ use super::times::{AboveSlo, Statistic, Times, above_slo, for_ever};
 use super::{ComponentKind, Table};
 use crate::measure::key::Figure;
 use crate::measure::metrics::Better::{Less, More, Neither};
-use crate::measure::metrics::Unit::Ratio;
+use crate::measure::metrics::Unit::{Milliseconds, Ratio};
 use crate::record::Value;
 use clock::Instant;
 use cluster::{OrderState, PlacedOrder};
@@ -113,6 +113,9 @@ pub(super) fn kind() -> ComponentKind {
         "From placing an order after the warm-up until all its effects were there. Open and lost orders count as in a \
          queue's `delay_ms`; failed ones do not count",
     );
+    t.worst_run("completion_ms.max", Milliseconds, |orders| {
+        Some(Statistic::Max.of(&orders.completion?))
+    });
     t.above_slo(
         Figure::CompletionAboveSlo,
         |model, _| model.slo.completion.clone(),

@@ -427,6 +427,7 @@ pub(super) fn kind() -> ComponentKind {
         .help("Mean number of messages in the queue, including those from the warm-up");
     t.mean("depth.max", Count, Less, |q| q.depth_max)
         .help("Peak number of messages in the queue");
+    t.worst_run("depth.max", Count, |q| q.depth_max);
     t.mean("depth.end", Count, Less, |q| q.depth_end)
         .help("Messages in the queue at the end of the run");
     t.times("time_ms", &Statistic::ALL, |q| q.time)

@@ -74,6 +74,8 @@ pub(crate) enum Aggregation {
     Mean,
     /// One number for all replications together, as if they were one.
     Pooled,
+    /// The highest value of any replication. It is no metric, as it grows with their number.
+    Highest,
     /// The counts of the rows below it: `failed` has `failed.timeout` and so on.
     Kinds,
     /// It is in the record of the row above it, and otherwise only a metric.
@@ -132,7 +134,7 @@ impl ComponentKind {
             *object = match row.aggregation {
                 Aggregation::Sum | Aggregation::OneKind => count,
                 Aggregation::Mean => estimate.clone(),
-                Aggregation::Pooled => json!({"type": ["number", "null"]}),
+                Aggregation::Pooled | Aggregation::Highest => json!({"type": ["number", "null"]}),
                 Aggregation::Kinds => json!({"type": "object", "additionalProperties": count}),
                 Aggregation::Label(json_type, _) => json!({"type": json_type}),
             };
@@ -162,7 +164,10 @@ impl Row {
     }
 
     pub(crate) fn is_metric(&self) -> bool {
-        !matches!(self.aggregation, Aggregation::Label(..))
+        !matches!(
+            self.aggregation,
+            Aggregation::Label(..) | Aggregation::Highest
+        )
     }
 
     pub(crate) fn is_recorded(&self) -> bool {

@@ -211,6 +211,10 @@ pub(super) fn kind() -> ComponentKind {
     .help("The longest time in doubt, also if it lasts to the end of the run; 0 for a saga");
     t.mean("longest_half_done_ms", Milliseconds, Less, |tx| tx.longest_half_done)
         .help("The longest time from the start of an aborted transaction until its work was compensated, or the run ended; or the longest of `left_half_done`. It is 0 for two-phase commit");
+    t.worst_run("longest_in_doubt_ms", Milliseconds, |tx| tx.longest_doubt);
+    t.worst_run("longest_half_done_ms", Milliseconds, |tx| {
+        tx.longest_half_done
+    });
     t.sum("left_in_doubt", Less, |tx| tx.overdue.in_doubt)
         .help("Transactions with a participant that was in doubt for over 20 times the mean work of all participants, and over 1 s");
     t.sum("left_half_done", Less, |tx| tx.overdue.half_done)

@@ -167,7 +167,7 @@ impl<'a> Question<'a> {
                 .map(|limit| limit.as_millis_f64())
                 .collect(),
             doubled: harder::doubled(loaded),
-            event_locations: harder::event_locations(loaded),
+            event_names: harder::event_names(loaded),
             ..FixTable::default()
         });
         let mut trial = Trial {

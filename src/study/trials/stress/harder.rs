@@ -3,6 +3,7 @@
 //! A config change, a recorded load or delay, and a crash without an end have no size, and so do not get harder.
 
 use crate::diagnosis::content::fix_table::Stress;
+use crate::measure::causes::event_label;
 use crate::record::limits::short_location;
 use crate::trials::bench::Bench;
 use crate::trials::conditions::{Conditions, LoadLevel};
@@ -57,15 +58,22 @@ pub(crate) fn doubled(loaded: &Loaded) -> Vec<[String; 3]> {
     }))
 }
 
-/// The file and line of each fault and deployment, by its path. These have no names, unlike workloads and services.
-pub(crate) fn event_locations(Loaded { model, sources }: &Loaded) -> BTreeMap<String, String> {
+/// How readers find each fault and deployment, by its path: its file and line, or its label if a set has added it.
+pub(crate) fn event_names(Loaded { model, sources }: &Loaded) -> BTreeMap<String, String> {
     let events = timeline(model).into_iter();
+    // The path of a workload has its name.
     let unnamed = events.filter(|event| !event.path.starts_with("workloads."));
-    let located = unnamed.filter_map(|event| {
-        let location = short_location(&sources.locate(&event.path)?)?;
-        Some((event.path, location))
+    let named = unnamed.map(|event| {
+        let location = sources
+            .locate(&event.path)
+            .as_ref()
+            .and_then(short_location);
+        (
+            event.path,
+            location.unwrap_or_else(|| event_label(model, event.id)),
+        )
     });
-    located.collect()
+    named.collect()
 }
 
 /// Scales faults, releases, batches and steps in the load. A rollout gets harder by slower starts and colder code.
