@@ -43,7 +43,7 @@ fn the_page_says_which_setting_to_take_and_names_it_in_every_table() {
     ] {
         assert!(head.contains(says), "no {says:?} in\n{page}");
     }
-    let (_, tables) = tables.split_once("first column.\n\n").unwrap();
+    let (_, tables) = tables.split_once("half_open_calls 1`.\n\n").unwrap();
     assert!(!tables.contains(['{', '…']), "{page}");
     let best_first = [
         "consecutive 5, half_open_calls 1",
@@ -75,7 +75,7 @@ fn the_page_says_which_setting_to_take_and_names_it_in_every_table() {
 fn a_setting_is_taken_only_if_it_meets_the_objectives() {
     let with = |target| advice(grid(&[ATTEMPTS]), &[("users.availability", target)]);
     assert!(with(0.99).starts_with("Take `attempts 3`. It meets"));
-    assert!(with(0.999).starts_with("Take `attempts 3`. These runs cannot tell"));
+    assert!(with(0.999).starts_with("Take `attempts 3`. It may miss"));
     let missed = advice(grid(&[ATTEMPTS]), &[("users.latency.p99", 10.0)]);
     assert!(
         missed.contains("Each setting misses an SLO") && missed.contains("✗ 21 ms"),

@@ -18,7 +18,7 @@ type Cell = (&'static str, &'static str, &'static str);
 
 /// Each folder that has a report, with a figure that the report shows, and the factor between their units.
 #[rustfmt::skip]
-const REPORTS: [(&str, Cell, f64); 19] = [
+const REPORTS: [(&str, Cell, f64); 28] = [
     ("4755437/metastable", ("summary.csv", "availability", "mean"), 100.0),
     ("4755437/cmp", ("differences.csv", "customers.throughput", "baseline"), 1.0),
     ("4755437/sw", ("sweep.csv", "customers.latency.p99", "mean"), 1.0),
@@ -38,9 +38,23 @@ const REPORTS: [(&str, Cell, f64); 19] = [
     ("6af5149/review", ("recommendations.csv", "capacity", "before"), 1.0),
     ("6af5149/tune", ("tune.csv", "users.latency.p99", "mean"), 1.0),
     ("6af5149/weak", ("weakest.csv", "web bad push", "bad_minutes_per_year"), 1.0),
+    ("0.5.0/reps", ("summary.csv", "throughput", "mean"), 1.0),
+    ("0.5.0/cmp", ("differences.csv", "users.availability", "value"), 100.0),
+    ("0.5.0/sw", ("sweep.csv", "users.latency.p99", "mean"), 1.0),
+    ("0.5.0/cap", ("capacity.csv", "latency.p99", "mean"), 1.0),
+    ("0.5.0/change", ("change.csv", "web restart", "new"), 100.0),
+    ("0.5.0/review", ("recommendations.csv", "capacity", "before"), 1.0),
+    ("0.5.0/size", ("size.csv", "users.latency.p99", "target"), 1.0),
+    ("0.5.0/tune", ("consequences.csv", "users.latency.p99", "value"), 1.0),
+    ("0.5.0/weak", ("weakest.csv", "web bad push", "bad_minutes_per_year"), 1.0),
 ];
 
-const RUNS: [&str; 3] = ["4755437/metastable", "4cb7baa/reps", "6af5149/reps"];
+const RUNS: [&str; 4] = [
+    "4755437/metastable",
+    "4cb7baa/reps",
+    "6af5149/reps",
+    "0.5.0/reps",
+];
 
 /// A shop with copies of these folders, each under its last name.
 fn copies(folders: &[&str]) -> TempDir {

@@ -77,11 +77,11 @@ pub(crate) fn column(name: &'static str, record: &RunRecord, plots: Vec<Plot>) -
     Some(Picture::new(name, &title, &about, Body::Column(plots)).with_source(&record.model))
 }
 
-/// `p99 per window of 1 s · mean of 8 runs`.
+/// `p99 per window of 1 s · over 8 runs`.
 pub(super) fn per_window(what: &str, record: &RunRecord) -> String {
     let replications = match record.replications {
         0 | 1 => String::new(),
-        n => format!(" · mean of {n} runs"),
+        n => format!(" · over {n} runs"),
     };
     let window = seconds(record.series.window_s);
     format!("{what} per window of {window}{replications}")

@@ -127,7 +127,7 @@ pub(crate) fn backlogs(record: &RunRecord) -> Vec<(&str, String)> {
     let peaks = record
         .queues
         .iter()
-        .filter_map(|(name, queue)| Some((name, queue, queue.maximum("depth.max")?)));
+        .filter_map(|(name, queue)| Some((name, queue, queue.mean("depth.max")?)));
     let largest = peaks
         .filter(|(.., peak)| *peak >= MIN_BACKLOG)
         .sorted_by(|a, b| b.2.total_cmp(&a.2));
@@ -141,7 +141,7 @@ pub(crate) fn backlogs(record: &RunRecord) -> Vec<(&str, String)> {
                 let is_whole = queue.count("dropped") + queue.count("expired") == 0;
                 only_if(
                     is_whole,
-                    format!(", and is drained {} after that peak", milliseconds(time)),
+                    format!(", and is drained {} after its peak", milliseconds(time)),
                 )
             }
             (_, left) => format!(", and still has {} at the end", count(left.round() as u64)),
@@ -150,7 +150,7 @@ pub(crate) fn backlogs(record: &RunRecord) -> Vec<(&str, String)> {
             &**name,
             format!(
                 "`{name}` holds up to {} messages{}{end}",
-                count(peak.round() as u64),
+                count(queue.maximum("depth.max").unwrap_or(peak).round() as u64),
                 of_maximum(record, queue, "depth.max")
             ),
         )
@@ -175,7 +175,8 @@ fn detection(record: &RunRecord) -> impl Iterator<Item = String> {
         let time = longest(record, &record.discovery[name], key)?;
         Some(match key {
             NOTICED => format!("with `{kind}` discovery, callers take up to {time} to notice a dead instance of `{name}`"),
-            _ => format!("`{kind}` discovery does not remove an instance of `{name}` in all the {time} for which it is down"),
+            // The instance may have come back, or the run may have ended, before they noticed.
+            _ => format!("with `{kind}` discovery, callers can take {time} or longer to drop a dead instance of `{name}`"),
         })
     })
 }

@@ -94,6 +94,8 @@ fn walk(record: &RunRecord, path: &str, value: &Value, seen: &mut BTreeSet<Strin
                 };
                 // This name is older than the rule.
                 let path = path.replace(".instances.scaled_", ".scaled_");
+                // The worst of a single run is the metric itself.
+                let path = path.replace(".worst_run", "");
                 walk(record, &path, value, seen);
             }
             return;
