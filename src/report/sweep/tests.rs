@@ -43,7 +43,8 @@ fn the_page_says_which_setting_to_take_and_names_it_in_every_table() {
     ] {
         assert!(head.contains(says), "no {says:?} in\n{page}");
     }
-    let (_, tables) = tables.split_once("half_open_calls 1`.\n\n").unwrap();
+    let (_, legend) = tables.split_once("! is a price").unwrap();
+    let (_, tables) = legend.split_once("\n\n").unwrap();
     assert!(!tables.contains(['{', '…']), "{page}");
     let best_first = [
         "consecutive 5, half_open_calls 1",
