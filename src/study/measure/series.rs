@@ -223,11 +223,11 @@ fn workload_series(
     let rates =
         |count: fn(&WorkloadWindow) -> u64| per_second(rows, seconds, |row| count(row) as f64);
     let quantile = |at: usize| -> Vec<f64> {
-        let windows = rows.iter().zip(latencies);
-        let values = windows.map(|(row, all)| match row.measured {
-            // The quantile of a single run is known more exactly.
+        let windows = rows.iter().enumerate();
+        let values = windows.map(|(window, row)| match row.measured {
+            0 => None,
             1 => Some(row.quantiles[at] as u64),
-            _ => all.quantile(QUANTILES[at]),
+            _ => latencies[window].quantile(QUANTILES[at]),
         });
         values.map(|ns| ns.map_or(f64::NAN, millis)).collect()
     };

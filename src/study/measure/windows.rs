@@ -23,8 +23,10 @@ pub(crate) struct Windowed {
     pub(crate) requests: bool,
     /// Services, whose rows a cascade needs, too.
     pub(crate) services: bool,
-    /// Instances, nodes, pools, bulkheads, limits and the distributions of latencies. The waits, peaks and exhaustion of services are found only with these.
+    /// Instances, nodes, pools, bulkheads and limits. The waits, peaks and exhaustion of services are found only with these.
     pub(crate) resources: bool,
+    /// The distributions of latencies, which only the time series of several replications needs.
+    pub(crate) latencies: bool,
 }
 
 impl Windowed {
@@ -32,6 +34,7 @@ impl Windowed {
         requests: true,
         services: true,
         resources: true,
+        latencies: true,
     };
 }
 

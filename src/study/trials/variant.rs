@@ -277,6 +277,7 @@ impl<'a> Variant<'a> {
                 requests: requests || self.has_timeline || has_cascade,
                 services: resources || has_cascade,
                 resources,
+                latencies: false,
             };
         }
         simulator

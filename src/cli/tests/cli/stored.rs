@@ -42,7 +42,7 @@ const REPORTS: [(&str, Cell, f64); 28] = [
     ("0.5.0/cmp", ("differences.csv", "users.availability", "value"), 100.0),
     ("0.5.0/sw", ("sweep.csv", "users.latency.p99", "mean"), 1.0),
     ("0.5.0/cap", ("capacity.csv", "168.2", "load"), 1.0),
-    ("0.5.0/change", ("change.csv", "web restart", "new"), 100.0),
+    ("0.5.0/change", ("change.csv", "db slow x5", "new"), 100.0),
     ("0.5.0/review", ("recommendations.csv", "capacity", "before"), 1.0),
     ("0.5.0/size", ("size.csv", "users.latency.p99", "target"), 1.0),
     ("0.5.0/tune", ("consequences.csv", "users.latency.p99", "value"), 1.0),

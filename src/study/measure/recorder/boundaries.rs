@@ -165,7 +165,7 @@ impl Recorder<'_> {
             if let Some(quantiles) = of_window.quantiles(QUANTILES) {
                 row.measure(quantiles);
             }
-            if self.windowed.resources {
+            if self.windowed.latencies {
                 self.windows.latencies[workload].push(SparseHistogram::of(of_window));
             }
             of_window.clear();

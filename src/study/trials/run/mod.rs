@@ -106,6 +106,7 @@ pub(crate) fn run_with_profile(
     let schedule = Schedule::of(model, warmup.length);
     let mut simulator = Simulator::new(model, options, progress, schedule);
     (simulator.causes, simulator.has_complete_profile) = (true, is_complete);
+    simulator.windowed.latencies = asked > 1;
     if asked == 1 {
         simulator.expect_single();
     }
