@@ -50,6 +50,9 @@ pub(crate) fn slo_cell(stake: &Objective, slos: &[ObjectiveVerdict]) -> (String,
     (text, Some(verdict))
 }
 
+/// The legend of an unclear verdict.
+pub(crate) const MAY_MISS: &str = "? may miss an SLO.";
+
 /// What the signs of these cells mean, beside the cross.
 pub(crate) fn signs(cells: &[(String, Option<Verdict>)]) -> String {
     let is_unclear = cells
@@ -57,7 +60,7 @@ pub(crate) fn signs(cells: &[(String, Option<Verdict>)]) -> String {
         .any(|(_, verdict)| *verdict == Some(Verdict::Unclear));
     let has_star = cells.iter().any(|(text, _)| text.ends_with(OTHER_MISS));
     let signs = [
-        only_if(is_unclear, "? means that these runs cannot tell."),
+        only_if(is_unclear, MAY_MISS),
         only_if(has_star, "* misses another SLO."),
     ];
     joined(&signs, " ")

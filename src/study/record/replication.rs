@@ -109,4 +109,9 @@ faults: [{at: 5s, crash: {leader: db}}]",
         assert!(entry.maximum(key) > record.metrics[metric].mean, "{key}");
         assert_eq!(of_maximum(&record, entry, key), "");
     }
+    // A stored result may have only the mean.
+    let mean = record.queues["jobs"].estimate("depth.max");
+    let stored = Entry::from_iter([("depth.max", Value::Estimate(mean))]);
+    assert_eq!(stored.maximum("depth.max"), mean.mean);
+    assert_ne!(of_maximum(&record, &stored, "depth.max"), "");
 }

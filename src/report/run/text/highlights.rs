@@ -131,6 +131,12 @@ pub(crate) fn backlogs(record: &RunRecord) -> Vec<(&str, String)> {
     let largest = peaks
         .filter(|(.., peak)| *peak >= MIN_BACKLOG)
         .sorted_by(|a, b| b.2.total_cmp(&a.2));
+    // The peak is that of the worst run, and what follows it is a mean.
+    let and = if record.replications > 1 {
+        "and on average"
+    } else {
+        "and"
+    };
     let lines = largest.map(|(name, queue, peak)| {
         let end = match (
             queue.mean("drain.time_ms"),
@@ -141,10 +147,13 @@ pub(crate) fn backlogs(record: &RunRecord) -> Vec<(&str, String)> {
                 let is_whole = queue.count("dropped") + queue.count("expired") == 0;
                 only_if(
                     is_whole,
-                    format!(", and is drained {} after its peak", milliseconds(time)),
+                    format!(", {and} is drained {} after its peak", milliseconds(time)),
                 )
             }
-            (_, left) => format!(", and still has {} at the end", count(left.round() as u64)),
+            (_, left) => format!(
+                ", {and} still has {} at the end",
+                count(left.round() as u64)
+            ),
         };
         (
             &**name,

@@ -78,7 +78,7 @@ pub(super) fn write(record: &RunRecord, most: usize, doc: &mut Document) {
 
 /// The SLOs that the model states. One that allows everything is left out, unless it is used to allow a loss.
 pub(crate) fn stated(record: &RunRecord) -> impl Iterator<Item = &ObjectiveRecord> + Clone {
-    let allows_all = |slo: &ObjectiveRecord| {
+    let is_trivial = |slo: &ObjectiveRecord| {
         let has_no_loss = slo
             .value
             .is_none_or(|value| value == f64::from(slo.is_least()));
@@ -87,7 +87,7 @@ pub(crate) fn stated(record: &RunRecord) -> impl Iterator<Item = &ObjectiveRecor
     record
         .slo
         .iter()
-        .filter(move |slo| slo.implied().is_none() && !allows_all(slo))
+        .filter(move |slo| slo.implied().is_none() && !is_trivial(slo))
 }
 
 /// The harms that no SLO allows, each with its extent.

@@ -4,6 +4,7 @@ use super::cells::{is_counted, label, place, value};
 use super::verdict::{NAMED_IN_PRICE, gain, weighed_price};
 use crate::media::data::{Cells, DataTable};
 use crate::media::document::{Cell, Document, Media, Table};
+use crate::sections::slo_cells::MAY_MISS;
 use crate::sections::slo_cells::marked;
 use crate::style::Tone;
 use crate::units::{joined, only_if, plural};
@@ -199,7 +200,7 @@ impl<'a> Rows<'a> {
                 has_verdict(Verdict::Missed),
                 "✗ misses an SLO, or is lasting harm.",
             ),
-            only_if(has_verdict(Verdict::Unclear), "? may miss an SLO."),
+            only_if(has_verdict(Verdict::Unclear), MAY_MISS),
             only_if(self.rows.iter().any(|it| it.1), price.as_str()),
             only_if(
                 has(&|row| row.cells.iter().any(|it| it.collapses.is_some())),

@@ -61,9 +61,7 @@ pub(crate) fn doubled(loaded: &Loaded) -> Vec<[String; 3]> {
 /// How readers find each fault and deployment, by its path: its file and line, or its label if a set has added it.
 pub(crate) fn event_names(Loaded { model, sources }: &Loaded) -> BTreeMap<String, String> {
     let events = timeline(model).into_iter();
-    // The path of a workload has its name.
-    let unnamed = events.filter(|event| !event.path.starts_with("workloads."));
-    let named = unnamed.map(|event| {
+    let named = events.filter(|event| !event.id.is_load()).map(|event| {
         let location = sources
             .locate(&event.path)
             .as_ref()
