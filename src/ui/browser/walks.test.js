@@ -30,7 +30,7 @@ const namesNoFlag = async page => assert.doesNotMatch(await page.evaluate(() => 
 
 walk("`checkout` says why it fails, and the second click fixes it", async page => {
   await press(page, /^checkout/);
-  await sees(page, "#cause", /payment is 8× slower.*payment .*no free workers/);
+  await sees(page, "#cause", /payment is 8× slower.*payment .*all of its workers/);
   await sees(page, "#diagram .blamed", "payment");
   await sees(page, "#cures", /Scale payment from 8 to 12 workers.*meets all SLOs/);
   await press(page, "Apply");
