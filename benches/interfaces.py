@@ -3,7 +3,7 @@
 
     benches/interfaces.py PROGRAM PYTHON ENGINE [--only COMMAND ...] [--services N ...]
 
-PYTHON is an interpreter with the package, and ENGINE the file that src/wasm/build prints. JSON goes
+PYTHON is an interpreter with the package, and ENGINE the engine.wasm of src/wasm/build. JSON goes
 to `stormglass ui`. The page's worker runs in Node.js, which has the same engine as Chromium. All
 times are CPU time on one thread, and include the start of the process.
 """
@@ -25,7 +25,7 @@ HOST = """
 const { readFileSync } = require("fs"), [, worker, engine] = process.argv;
 globalThis.postMessage = data => "fraction" in data || process.exit(data.reply?.includes('"answer"') ? 0 : 1);
 eval(readFileSync(worker, "utf8"));
-const module = new WebAssembly.Module(require("zlib").gunzipSync(readFileSync(engine)));
+const module = new WebAssembly.Module(readFileSync(engine));
 onmessage({ data: { module, message: readFileSync("message.json") } });
 """
 # Short runs and a low effort keep the searches affordable in WebAssembly.
