@@ -10,6 +10,7 @@ use crate::media::chart::plot::{
     measure, values,
 };
 use crate::run::availability::by_window;
+use itertools::chain;
 use study::record::{RunRecord, WorkloadSeries};
 use study::{Figure, MetricKey, Statistic};
 
@@ -26,10 +27,10 @@ pub(super) fn picture(record: &RunRecord) -> Option<Picture> {
     over_time::column("latency", record, plots)
 }
 
-/// All percentiles if there is one workload, the median and p99 of a few, p99 of many; with their objectives.
+/// Several percentiles if there is one workload, the median and p99 of a few, p99 of many; with their objectives.
 pub(crate) fn plot(record: &RunRecord, workloads: &[ColoredWorkload<'_>]) -> Plot {
     let curves: Vec<Curve> = match workloads {
-        [alone] => percentiles(record, alone.series),
+        [alone] => percentiles(record, alone),
         _ => (workloads.iter())
             .flat_map(|colored| of_several(record, colored, workloads.len()))
             .collect(),
@@ -79,16 +80,31 @@ fn failing(record: &RunRecord, workloads: &[ColoredWorkload<'_>]) -> Vec<Band> {
     bands.collect()
 }
 
-fn percentiles(record: &RunRecord, series: &WorkloadSeries) -> Vec<Curve> {
+/// The median and the tail. A percentile between them would crowd the chart, and is drawn only if it has an SLO.
+fn percentiles(record: &RunRecord, workload: &ColoredWorkload<'_>) -> Vec<Curve> {
+    let series = workload.series;
     let line = |what: Measure, y: &[f64]| Curve::of(what, CurveKind::Line, y.to_vec());
+    let has_slo = |what: &Measure| {
+        let mut own = record
+            .slo
+            .iter()
+            .filter(|slo| slo.workload == workload.name);
+        own.any(|slo| matches!(MetricKey::from(slo).figure, Figure::Latency(Statistic::Quantile(quantile)) if quantile.name() == what.name))
+    };
+    let between = [
+        (measure::P90, &series.p90_ms),
+        (measure::P95, &series.p95_ms),
+    ];
+    let between = between.into_iter().filter(|(what, _)| has_slo(what));
     let p99 = Curve::of(measure::P99, CurveKind::Strong, series.p99_ms.clone());
-    vec![
-        line(measure::P50, &series.p50_ms),
-        line(measure::P90, &series.p90_ms),
-        line(measure::P95, &series.p95_ms),
-        with_interval(p99, record, series),
-        line(measure::P99_9, &series.p99_9_ms),
-    ]
+    Vec::from_iter(chain!(
+        [line(measure::P50, &series.p50_ms)],
+        between.map(|(what, y)| line(what, y)),
+        [
+            with_interval(p99, record, series),
+            line(measure::P99_9, &series.p99_9_ms)
+        ],
+    ))
 }
 
 fn of_several(record: &RunRecord, colored: &ColoredWorkload<'_>, count: usize) -> Vec<Curve> {

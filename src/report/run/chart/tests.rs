@@ -127,6 +127,23 @@ fn hundreds_of_faults_are_drawn() {
 
 /// From 6:40 on, 99 of 100 requests of shoppers fail. The one that succeeds is as fast as ever.
 #[test]
+fn a_percentile_between_the_median_and_p99_is_drawn_only_with_an_slo() {
+    let drawn = |record: &RunRecord| {
+        let plot = super::latency::plot(record, &super::workloads::colored_workloads(record));
+        Vec::from_iter(plot.curves.into_iter().map(|curve| curve.name))
+    };
+    let mut record = checkout();
+    record.series.workloads.remove("admins");
+    assert_eq!(drawn(&record), ["p50", "p99", "p99.9"]);
+    let mut slos = record.slo.iter_mut();
+    let slo = slos
+        .find(|slo| slo.workload == "shoppers" && slo.objective.contains("p99"))
+        .unwrap();
+    slo.objective = slo.objective.replace("p99", "p95");
+    assert_eq!(drawn(&record), ["p50", "p95", "p99", "p99.9"]);
+}
+
+#[test]
 fn a_latency_does_not_look_healthy_while_most_requests_fail() {
     let mut record = checkout();
     let shoppers = record.series.workloads.get_mut("shoppers").unwrap();

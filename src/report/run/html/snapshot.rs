@@ -102,10 +102,6 @@ pub(crate) fn of(record: &RunRecord, before: &Snapshot) -> Vec<Plot> {
     let workloads = colored_workloads(record);
     let mut shares = availability::plot(record, &workloads);
     let mut times = latency::plot(record, &workloads);
-    let crowding = [measure::P90.name, measure::P95.name];
-    times
-        .curves
-        .retain(|curve| !crowding.contains(&&*curve.name));
     let worst = worst_first(record, record.workloads.keys())
         .first()
         .copied();
