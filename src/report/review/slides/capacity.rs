@@ -221,7 +221,7 @@ pub(crate) fn curve(record: &Review, unit: Unit) -> Option<Slide> {
                 "default limit"
             };
             format!(
-                "Above {}, {} misses its {name} {kind} of {}",
+                "Above {}, the {name} of {} misses its {kind} of {}",
                 load(*limit),
                 words::subject(slo),
                 target(slo.target, unit)
@@ -229,7 +229,13 @@ pub(crate) fn curve(record: &Review, unit: Unit) -> Option<Slide> {
         }
         None => picture.title,
     };
-    let about = "today's system without faults, with any autoscalers at their maximum · each point is the mean of the runs at one load";
+    let scaled = only_if(
+        words::has_autoscalers(record),
+        ", with autoscalers at their maximum",
+    );
+    let about = format!(
+        "today's system without faults{scaled} · each point is the mean of the runs at one load"
+    );
     Some(
         Slide::new(picture.name, title, about, Content::Plots(plots))
             .with_notes(certainty(headroom))
