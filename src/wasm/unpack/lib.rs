@@ -1,6 +1,6 @@
 //! A small module that carries the engine, and unpacks it. `unpackEngine` in `src/ui/page/bytes.js` is its host.
 //!
-//! Browsers unpack only gzip, with which a live report would be a third larger than with LZMA.
+//! Chromium unpacks nothing better than gzip, with which a live report would be a third larger than with LZMA.
 
 #![cfg(target_family = "wasm")]
 #![allow(

@@ -125,7 +125,6 @@ fn hundreds_of_faults_are_drawn() {
     sound(&record);
 }
 
-/// From 6:40 on, 99 of 100 requests of shoppers fail. The one that succeeds is as fast as ever.
 #[test]
 fn a_percentile_between_the_median_and_p99_is_drawn_only_with_an_slo() {
     let drawn = |record: &RunRecord| {
@@ -143,6 +142,7 @@ fn a_percentile_between_the_median_and_p99_is_drawn_only_with_an_slo() {
     assert_eq!(drawn(&record), ["p50", "p95", "p99", "p99.9"]);
 }
 
+/// From 6:40 on, 99 of 100 requests of shoppers fail. The one that succeeds is as fast as ever.
 #[test]
 fn a_latency_does_not_look_healthy_while_most_requests_fail() {
     let mut record = checkout();
