@@ -22,15 +22,15 @@ pub mod disk;
 mod error;
 mod json;
 mod limits;
-mod measured;
+pub mod measured;
 mod project;
 mod question;
-mod questions;
+pub mod questions;
 mod range;
 mod real_code;
 mod render;
 mod request;
-mod values;
+pub mod values;
 
 pub use error::{Diagnostic, Error, ErrorKind};
 pub use json::{AnyResult, Request, message_schema, reply_schema};

@@ -10,17 +10,17 @@
 //!
 //! This crate reads no files, computes no statistics, and uses no threads.
 
-mod cause;
+pub mod cause;
 mod cause_counts;
 mod census;
 mod config;
-mod core;
+pub mod core;
 mod counters;
-mod deployments;
+pub mod deployments;
 mod discovery;
 mod events;
 mod facts;
-mod groups;
+pub mod groups;
 mod limits;
 mod observer;
 mod probes;
@@ -35,7 +35,7 @@ mod standby;
 mod startup;
 mod stations;
 mod subchannels;
-mod transactions;
+pub mod transactions;
 mod warm_up;
 mod worker_growth;
 mod world;

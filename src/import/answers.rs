@@ -1,10 +1,10 @@
 //! The values that a user has set. Those from which others are derived are declared in the system, as if a file stated
 //! them. All are then written into the model.
 
-use crate::notation::names;
-use crate::system::machines::Kind;
-use crate::system::{CpuShare, Origin, Pool, Service, Sourced, System, Unreadable};
 use model::{Set, parse_quantity};
+use system::machines::Kind;
+use system::notation::names;
+use system::{CpuShare, Origin, Pool, Service, Sourced, System, Unreadable};
 
 const FLAG: &str = "--set";
 /// A larger count is left to the model language, which knows the limit of each key.

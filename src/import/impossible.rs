@@ -1,8 +1,8 @@
 //! Values of the files that the model language does not allow.
 
-use crate::system::{Origin, System, Unreadable};
 use crate::write::place;
 use model::{Diagnostic, DiagnosticKind, Report};
+use system::{Origin, System, Unreadable};
 
 /// The errors in a model, each with the comment that gives the origin of its line.
 fn with_origins<'a>(

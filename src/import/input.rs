@@ -1,14 +1,14 @@
 //! The bytes of a file: unpacks and decodes them, and tells traces from configuration. No error quotes a value, as any
 //! may be a secret.
 
-use crate::config::{Configuration, ParseError};
-use crate::load_tests::{Format, LoadTests};
-use crate::metrics::{self, MetricFiles};
-use crate::notation::{Words, checksum};
+use config::{Configuration, ParseError};
 use flate2::bufread::MultiGzDecoder;
+use load_tests::{Format, LoadTests};
+use metrics::MetricFiles;
 use recordings::spans::{Spans, json, protobuf};
 use std::collections::BTreeMap;
 use std::io::{BufRead, BufReader, Read};
+use system::notation::{Words, checksum};
 
 /// The maximum size of a configuration file; traces may have any size.
 const MAX_BYTES: u64 = 64 << 20;

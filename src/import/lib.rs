@@ -12,16 +12,10 @@
 //! Nothing is simulated here but single servers that a CPU limit throttles (`traces::quota`).
 
 mod answers;
-mod complete;
-mod config;
-mod export;
+pub mod complete;
+pub mod export;
 mod impossible;
 mod input;
-mod load_tests;
-mod metrics;
-mod notation;
-mod system;
-mod traces;
 mod write;
 
 pub use complete::least_work;
@@ -36,11 +30,11 @@ pub use system::{LoadStep, LoadSteps, Measured, Note, Pace, StepRequests, Unread
 
 use config::{Configuration, NOTHING_KNOWN, ParseError};
 use input::Content;
-use notation::names;
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, BufRead};
 use system::System;
+use system::notation::names;
 use traces::Traces;
 
 /// The result of an import.
@@ -213,7 +207,7 @@ fn model_of(
     let parts = RefCell::new(Vec::new());
     let open = |path: &str| {
         let text = options.text(path)?;
-        (parts.borrow_mut()).push((path.to_owned(), notation::checksum::of_file(&text)));
+        (parts.borrow_mut()).push((path.to_owned(), system::notation::checksum::of_file(&text)));
         Ok(text)
     };
     let opened = configuration.resolve(&open, &mut system)?;

@@ -13,10 +13,10 @@
 //! | `language` | a tree to a checked model; the schema | all three |
 //! | `lint` | warnings about a valid model | `types`, `syntax` |
 
-mod language;
-mod lint;
-mod syntax;
-mod types;
+pub mod language;
+pub mod lint;
+pub mod syntax;
+pub mod types;
 
 pub use language::decisions::{Decision, NO_CHANGE, decisions};
 pub use language::doubts::{

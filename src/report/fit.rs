@@ -1,9 +1,9 @@
 //! The page of `fit`: the values that were found, how sure they are, and the figures with them.
 
-use crate::media::document::{Document, Role, Table};
-use crate::media::page::Page;
-use crate::style::{Style, Tone};
 use crate::validation;
+use media::document::{Document, Role, Table};
+use media::page::Page;
+use media::style::{Style, Tone};
 use study::fit::{Fit, FittedValue};
 
 /// The values, and how the figures agree with them.

@@ -7,30 +7,22 @@
 //! The modules are floors, and each uses only those below it: `units`, `style` and `words`; `media`; the `sections` that
 //! commands share; then a module for each command. This file gives their items the public paths.
 
-mod capacity;
+pub mod capacity;
 mod change;
-mod compare;
+pub mod compare;
 mod explain;
 pub mod fit;
-#[cfg(test)]
-mod fixture;
-#[cfg(test)]
-mod floors;
-mod media;
-mod review;
-mod run;
+pub mod review;
+pub mod run;
 mod sections;
 mod size;
-mod stability;
-mod style;
-mod sweep;
-mod trace;
+pub mod stability;
+pub mod sweep;
+pub mod trace;
 mod tune;
-mod units;
 pub mod validation;
 pub mod view;
 mod weakest;
-mod words;
 
 pub use capacity::designs::{designs_document, designs_files};
 pub use capacity::{capacity_document, capacity_files};
@@ -41,6 +33,8 @@ pub use compare::{compare_document, compare_files};
 pub use explain::{chart::diagnosis_files, cures::cure_files, diagnosis::diagnosis_document};
 pub use media::chart::missing_character;
 pub use media::document::{Document, code_block};
+pub use media::style::Style;
+pub use media::units::{listed, rate, rounded_percent};
 pub use media::{Error, File, html::About, latex::Latex};
 pub use review::{review_document, review_files, review_html, review_page, words::resource};
 pub use run::text::{file_list, replay_document, run_document, run_page, verbose_run_page};
@@ -49,9 +43,7 @@ pub use sections::notes::{markdown_notes, open_questions, short_list};
 pub use sections::{advice::export_document, assumptions};
 pub use size::{size_document, size_files};
 pub use stability::{stability_document, stability_files};
-pub use style::Style;
 pub use sweep::{latex::sweep_latex, sweep_document, sweep_files, sweep_html, sweep_page};
 pub use trace::{trace_document, trace_files, trace_page};
 pub use tune::{tune_document, tune_files};
-pub use units::{listed, rate, rounded_percent};
 pub use weakest::{verbose_weakest_document, weakest_document, weakest_files};

@@ -1,10 +1,10 @@
 //! Simulated figures beside known ones.
 
-use crate::media::document::{Cell, Document, Media, Table};
-use crate::media::page::Page;
-use crate::style::{Style, Tone};
-use crate::units::NOTHING;
-use crate::units::interval::figure_within;
+use media::document::{Cell, Document, Media, Table};
+use media::page::Page;
+use media::style::{Style, Tone};
+use media::units::NOTHING;
+use media::units::interval::figure_within;
 use study::Unit;
 use study::record::Estimate;
 use study::validation::{CheckedFigure, median_error};

@@ -15,15 +15,7 @@
 //! Work runs on the current rayon pool, and results are the same for any number of threads. Without `files` nothing
 //! reads a file or the system's clock; the host can give a clock through [`Progress`].
 
-mod diagnosis;
-mod measure;
-pub mod record;
-mod search;
-#[cfg(feature = "files")]
-mod store;
-#[cfg(test)]
-mod testing;
-mod trials;
+pub use record;
 
 // The exports of each room, in the order of the table.
 pub use record::assumptions::{BOTTLENECK, CAPACITY, WIDE_RANGE};
@@ -36,6 +28,7 @@ pub use record::replication::{ReplicationResult, of_maximum};
 pub use record::settings::utilized_resource;
 pub use record::unit::{Better, Unit};
 
+pub use measure::combine::entries;
 pub use measure::exhausted::{QUEUEING, SATURATED};
 pub use measure::figures::times::Statistic;
 pub use measure::json::{results_schema, schema_of, to_json, write_json};
@@ -99,7 +92,10 @@ pub use search::sweep::engine::check_metrics;
 pub use search::sweep::ranking::SweepRanking;
 pub use search::tune::policies::tune_policies;
 pub use search::weakest::tipping::{AsWritten, BlamedSetting, TippingRelief};
-pub use search::*;
+pub use search::{
+    advice, capacity, change, compare, cure, fit, review, size, stability, tune, validation,
+    weakest,
+};
 
 #[cfg(feature = "files")]
 pub use store::output::{
@@ -114,7 +110,7 @@ pub use model::{DOUBT, INCOMPLETE, OPEN_QUESTION, Set};
 
 /// Explains a run from its record: what went wrong, and why. Nothing is simulated.
 pub mod explain {
-    pub use crate::diagnosis::{
+    pub use diagnosis::{
         Advice, Background, Burst, BurstWorkload, ChainCount, Cure, CureOutcome, CureSearch,
         CuredFigure, DegradedAnswers, Effort, End, Explanation, Finding, FindingKind, Impact,
         LeftOut, NoHelp, PathStep, Peak, Price, Recovery, Root, RootKind, explain,
@@ -124,24 +120,24 @@ pub mod explain {
 /// What the answers about a model owe to its assumptions: the range of each figure, the verdicts that other values would
 /// turn, and the values that matter.
 pub mod assumptions {
-    pub use crate::search::assumptions::*;
-    pub use crate::search::compare::assumed::of_comparison;
-    pub use crate::search::compare::context::OtherChoice;
-    pub use crate::search::compare::other_choices::other_choices;
+    pub use search::assumptions::*;
+    pub use search::compare::assumed::of_comparison;
+    pub use search::compare::context::OtherChoice;
+    pub use search::compare::other_choices::other_choices;
 }
 
 /// An experiment's cells, each of which is the model with other settings; with `files`, also on disk and in shards.
 pub mod sweep {
-    pub use crate::search::sweep::*;
+    pub use search::sweep::*;
     #[cfg(feature = "files")]
-    pub use crate::store::sweep::*;
+    pub use store::sweep::*;
 }
 
 /// Runs and sweeps with their origin; with `files`, also how results are written to a folder and read back.
 pub mod folder {
-    pub use crate::search::saved::*;
+    pub use search::saved::*;
     #[cfg(feature = "files")]
-    pub use crate::store::folder::*;
+    pub use store::folder::*;
     #[cfg(feature = "files")]
-    pub use crate::store::migration::migrated;
+    pub use store::migration::migrated;
 }

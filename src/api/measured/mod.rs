@@ -2,8 +2,8 @@
 
 mod agreement;
 mod load;
-mod names;
-mod steps;
+pub mod names;
+pub mod steps;
 
 pub use agreement::Agreement;
 pub(crate) use agreement::ENOUGH;
@@ -201,7 +201,7 @@ fn quantile(
 
 /// The ranks of the values between which a quantile of the distribution is, but for the probability `tail` on each side,
 /// from the binomial distribution of the number of values above it. `None` where no value bounds it.
-fn ranks(count: usize, share: f64, tail: f64) -> (Option<usize>, Option<usize>) {
+pub fn ranks(count: usize, share: f64, tail: f64) -> (Option<usize>, Option<usize>) {
     let above = 1.0 - share;
     let mean = count as f64 * above;
     // Where the normal distribution is as good.
@@ -226,22 +226,4 @@ fn ranks(count: usize, share: f64, tail: f64) -> (Option<usize>, Option<usize>) 
         probability *= (count - number) as f64 / (number + 1) as f64 * above / share;
     }
     (low, high)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn few_requests_do_not_bound_a_high_quantile() {
-        let ranks = |count, share| ranks(count, share, 0.025);
-        // The intervals of the median are those of the sign test.
-        assert_eq!(ranks(10, 0.5), (Some(2), Some(9)));
-        assert_eq!(ranks(20, 0.5), (Some(6), Some(15)));
-        assert_eq!(ranks(5, 0.5), (None, None));
-        // 0.99^367 > 2.5 % > 0.99^368, and 0.95^71 > 2.5 % > 0.95^72.
-        let bounded = |count, share| ranks(count, share).1.is_some();
-        assert_eq!([367, 368].map(|count| bounded(count, 0.99)), [false, true]);
-        assert_eq!([71, 72].map(|count| bounded(count, 0.95)), [false, true]);
-    }
 }

@@ -20,22 +20,22 @@ const MAX_CONCURRENCY: f64 = 50_000.0;
 
 /// The steps in some files.
 #[derive(Default)]
-pub(crate) struct Steps {
+pub struct Steps {
     /// By rising load.
-    pub(crate) all: Vec<Step>,
+    pub all: Vec<Step>,
     /// What was left out or guessed: about what, and the text.
-    pub(crate) notes: Vec<(String, String)>,
+    pub notes: Vec<(String, String)>,
     /// The share of the requests of load tests that no workload stands for.
     pub(crate) unmatched: f64,
 }
 
-pub(crate) struct Step {
+pub struct Step {
     /// With only the requests that a workload stands for.
     pub(crate) measured: LoadStep,
     /// For each kind of them: its workloads, each with its share.
     pub(super) workloads: Vec<Vec<(usize, f64)>>,
     /// Whether requests piled up or failed, so that its times are mostly waiting.
-    pub(crate) is_overload: bool,
+    pub is_overload: bool,
     /// Whether it is kept from a search, to judge its result.
     pub(crate) is_held_back: bool,
     /// The part of its times that was spent outside of the system.
@@ -54,7 +54,7 @@ impl Step {
 }
 
 impl Steps {
-    pub(crate) fn of(model: &Model, found: LoadSteps) -> Self {
+    pub fn of(model: &Model, found: LoadSteps) -> Self {
         let notes = found.notes.into_iter().map(|note| (note.about, note.text));
         let mut steps = Self {
             notes: notes.collect(),
@@ -401,62 +401,5 @@ fn listed<'a>(names: impl Iterator<Item = &'a String>) -> String {
     match names.len().checked_sub(SHOWN) {
         Some(others @ 1..) => format!("{} and {others} others", names[..SHOWN].join(", ")),
         _ => names.join(", "),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::Render;
-
-    /// Steps of 10 s, each with its requests, the failures, the client errors among them, and the mean milliseconds.
-    fn steps(figures: &[(f64, f64, Option<f64>, f64)]) -> Steps {
-        let text = "services: {web: {endpoints: {page: []}}}
-workloads: {users: {target: web.page, closed: {users: 1, think: 1s}}}";
-        let mut found = LoadSteps::default();
-        for (count, failed, client_errors, ms) in figures {
-            let (mut step, mut kind) = (LoadStep::default(), StepRequests::default());
-            (kind.count, kind.failed) = (*count, *failed);
-            (kind.client_errors, kind.mean_ms) = (*client_errors, Some(*ms));
-            (step.seconds, step.requests) = (10.0, vec![kind]);
-            found.steps.push(step);
-        }
-        Steps::of(
-            &model::read(text, "test.yaml", &(), &[]).unwrap().model,
-            found,
-        )
-    }
-
-    #[test]
-    fn only_failures_that_load_may_cause_are_an_overload() {
-        let overloads =
-            |figures: &[_]| Vec::from_iter(steps(figures).all.iter().map(|step| step.is_overload));
-        assert_eq!(overloads(&[(100.0, 50.0, Some(50.0), 5.0)]), [false]);
-        assert_eq!(overloads(&[(100.0, 50.0, Some(0.0), 5.0)]), [true]);
-        assert_eq!(overloads(&[(100.0, 50.0, None, 5.0)]), [false]);
-        assert_eq!(overloads(&[(100.0, 50.0, None, 5_000.0)]), [true]);
-        assert_eq!(
-            overloads(&[(100.0, 0.0, None, 5.0), (200.0, 100.0, None, 5.0)]),
-            [false, true]
-        );
-    }
-
-    #[test]
-    fn a_step_that_would_not_fit_into_memory_is_left_out() {
-        let found = steps(&[(100.0, 0.0, None, 20.0), (9e13, 0.0, None, 20.0)]);
-        assert_eq!((found.all.len(), found.notes.len()), (1, 1));
-    }
-
-    #[test]
-    fn a_label_in_a_note_stays_text_in_markdown() {
-        let agreement = crate::Agreement {
-            undecided: vec!["<img> [x](y): left out".into()],
-            ..Default::default()
-        };
-        assert!(
-            agreement
-                .markdown()
-                .ends_with("\n\\<img\\> \\[x\\](y): left out\n")
-        );
     }
 }

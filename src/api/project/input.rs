@@ -8,8 +8,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, OnceLock};
+use study::assumptions::untried_ranges;
 use study::assumptions::{Assumed, Ranges};
 use study::sweep::Source;
+use study::sweep::source_of;
 
 /// Each with the path of its file, as the model has it.
 type UsedColumns = BTreeSet<(String, UsedColumn)>;
@@ -191,7 +193,7 @@ impl Project {
         #[cfg(feature = "files")]
         if self.is_on_disk(file) {
             crate::disk::check_path(file, "vary")?;
-            return Ok((model::load_experiment(file)?, Source::of(file)));
+            return Ok((model::load_experiment(file)?, source_of(file)));
         }
         let text = self.text(file)?;
         let source = Source::new(&file.display().to_string(), text.as_bytes());
@@ -208,7 +210,7 @@ impl Project {
     pub(crate) fn source(&self, file: &Path) -> Source {
         #[cfg(feature = "files")]
         if self.is_on_disk(file) {
-            return Source::of(&study::sweep::plain_path(file));
+            return source_of(&study::sweep::plain_path(file));
         }
         let name = normalized(file).display().to_string();
         Source::new(&name, &self.bytes(file).unwrap_or_default())
@@ -250,7 +252,7 @@ pub(crate) fn ranges(
     progress: &Progress,
     search: impl FnOnce() -> Option<Ranges>,
 ) -> Option<Ranges> {
-    let untried = Ranges::untried(models)?;
+    let untried = untried_ranges(models)?;
     let is_wanted = !as_assumed && !progress.is_stopped();
     is_wanted.then(search).flatten().or(Some(untried))
 }

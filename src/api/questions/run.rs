@@ -10,6 +10,7 @@ use report::About;
 use schemars::JsonSchema;
 use serde::{Serialize, Serializer};
 use study::assumptions::Assumed;
+use study::assumptions::set_assumptions;
 use study::explain::{Explanation, Finding, FindingKind};
 use study::folder::{RunFolder, RunManifest};
 use study::record::RunRecord;
@@ -249,7 +250,7 @@ impl RunRequest {
                 let as_assumed = self.as_assumed || record.stopped.is_some();
                 let search = || study::assumptions::of_run(&assumed, &record, progress);
                 let ranges = ranges(std::slice::from_ref(&assumed), as_assumed, progress, search);
-                record.set_assumptions(ranges);
+                set_assumptions(&mut record, ranges);
             }
             record.warnings.splice(..0, doubts);
             let violations = record.violations.len() as u64;

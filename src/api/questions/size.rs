@@ -6,7 +6,8 @@ use crate::values::values;
 use crate::{Answer, Destination, Error, Job, Project, Question, Set, Written, limits};
 use study::TimeLimit;
 use study::advice::ModelFile;
-use study::assumptions::{Assumed, Ranges};
+use study::assumptions::Assumed;
+use study::assumptions::untried_ranges;
 use study::size::{Size, SizePlan, Survive, Varied};
 
 request! {
@@ -79,7 +80,7 @@ impl Question for SizeRequest {
             let remedy = record.remedy.iter_mut().map(|it| &mut it.fix.advice);
             super::export::add_to(remedy.chain([&mut record.advice]), &project, &input, &sets);
             if let Some(range) = &range {
-                let mut ranges = Ranges::untried(&[Assumed::new(&input.template, &sets, &loaded)]);
+                let mut ranges = untried_ranges(&[Assumed::new(&input.template, &sets, &loaded)]);
                 range.add_to(&mut ranges, None, &loaded);
                 record.assumptions = ranges;
             }

@@ -8,7 +8,9 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::Value as Json;
 use study::Options;
-use study::assumptions::{Assumed, Ranges};
+use study::assumptions::Assumed;
+use study::assumptions::set_assumptions;
+use study::assumptions::untried_ranges;
 use study::record::RunRecord;
 
 request! {
@@ -43,14 +45,14 @@ impl Question for ViewRequest {
         let input = project.input()?;
         let loaded = input.model(&project.sets)?;
         check_size(&loaded.model)?;
-        let assumed = Ranges::untried(&[Assumed::new(&input.template, &project.sets, &loaded)]);
+        let assumed = untried_ranges(&[Assumed::new(&input.template, &project.sets, &loaded)]);
         let options = Options {
             replications: Some(self.replications),
             ..Options::default()
         };
         Ok(Job::unsaved(input.warnings(), move |progress| {
             let mut record = study::run(&loaded.model, &options, progress)?;
-            record.set_assumptions(assumed);
+            set_assumptions(&mut record, assumed);
             record.warnings.splice(..0, crate::range::doubts([&loaded]));
             let (view, violations) = (View::new(&record, &before), record.violations.len() as u64);
             Ok(Answer::new(violations, true, ViewResult { view, record }))

@@ -1,7 +1,7 @@
 //! Values of requests that are written as text, the same in JSON and on the command line.
 
-mod quantities;
-mod variant;
+pub mod quantities;
+pub mod variant;
 
 pub(crate) use quantities::split_outside_brackets;
 pub use quantities::{PositiveDuration, Rate, Share, StabilityLoad, Vary};

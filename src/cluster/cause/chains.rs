@@ -9,13 +9,13 @@ use super::{ChainId, Detail, Link, RootCause};
 #[derive(Debug)]
 pub struct Chains {
     /// By number; the first is the empty chain.
-    nodes: Vec<Node>,
+    pub nodes: Vec<Node>,
     /// The numbers of chains, by link and rest: a hash table with open addressing. 0 is a free place.
     table: Box<[u32]>,
 }
 
 #[derive(Clone, Copy, Debug)]
-struct Node {
+pub struct Node {
     link: Link,
     /// A node with a detail is no link: it belongs to the link before it.
     detail: Option<Detail>,
@@ -26,9 +26,9 @@ struct Node {
 }
 
 /// The maximum number of links in a chain, so that a circular chain ends.
-const MAX_LENGTH: u32 = 24;
+pub const MAX_LENGTH: u32 = 24;
 /// The maximum number of chains. Beyond it, links are left out.
-const MAX_CHAINS: usize = 1 << 14;
+pub const MAX_CHAINS: usize = 1 << 14;
 /// A table that is at most half full.
 const TABLE_SIZE: usize = 2 * MAX_CHAINS;
 
@@ -51,7 +51,7 @@ impl Chains {
     /// The chain that begins with `link` and continues with `rest`. A link is not repeated directly after
     /// itself.
     #[inline(always)]
-    pub(crate) fn push(&mut self, link: Link, rest: ChainId) -> ChainId {
+    pub fn push(&mut self, link: Link, rest: ChainId) -> ChainId {
         self.find_or_add(link.key(rest), &link, &None, rest)
     }
 
@@ -218,41 +218,5 @@ impl Link {
             return false;
         };
         !std::ptr::eq(*one, *other) && one != other
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn equal_chains_share_an_id_and_list_their_links_in_order() {
-        let mut chains = Chains::default();
-        let slow = Link::Computing {
-            service: 1,
-            why: RootCause::Fault(0),
-        };
-        let end = chains.push(slow, ChainId::EMPTY);
-        let one = chains.push(Link::Waiting { edge: 3 }, end);
-        let other = chains.push(Link::Waiting { edge: 4 }, end);
-        assert_ne!(one, other);
-        assert_eq!(chains.push(Link::Waiting { edge: 3 }, end), one);
-        let links: Vec<_> = chains.links(one).collect();
-        assert_eq!(links, [Link::Waiting { edge: 3 }, slow]);
-        assert_eq!(chains.links(ChainId::EMPTY).count(), 0);
-    }
-
-    #[test]
-    fn neither_a_circle_nor_too_many_chains_use_up_the_memory() {
-        let mut chains = Chains::default();
-        let mut chain = ChainId::EMPTY;
-        for edge in 0..1_000 {
-            chain = chains.push(Link::Waiting { edge: edge % 2 }, chain);
-        }
-        assert_eq!(chains.links(chain).count(), MAX_LENGTH as usize);
-        for edge in 0..3 * MAX_CHAINS {
-            chains.push(Link::Limited { edge }, ChainId::EMPTY);
-        }
-        assert_eq!(chains.nodes.len(), MAX_CHAINS);
     }
 }

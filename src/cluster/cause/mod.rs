@@ -2,7 +2,7 @@
 //!
 //! This file has the links, and `chains` stores them. The folder `core/causes` finds the causes.
 
-mod chains;
+pub mod chains;
 
 pub use chains::Chains;
 

@@ -6,7 +6,7 @@ use engine::Payload;
 
 /// What can happen at a point in time.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Event {
+pub enum Event {
     /// A workload makes its next request.
     Arrival(u32),
     /// A user of a closed workload has finished thinking, or the `jitter` of a request of a batch is over.
@@ -53,7 +53,7 @@ pub(crate) enum Rare {
 }
 
 /// The number of bits in the number of a slot.
-pub(crate) const SLOT_BITS: u32 = 28;
+pub const SLOT_BITS: u32 = 28;
 
 /// The number of bits in the slot of a rare event.
 const RARE_BITS: u32 = SLOT_BITS - 2;
@@ -122,35 +122,6 @@ impl Payload for Event {
             12 => Self::Batch(slot.into()),
             13 => Self::Cores(slot),
             _ => Self::Rare(slot),
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn every_kind_survives_packing() {
-        let top: u32 = (1 << SLOT_BITS) - 1;
-        for event in [
-            Event::Arrival(0),
-            Event::Think(1),
-            Event::Finish(top.into()),
-            Event::Deliver(3.into()),
-            Event::Answer(4.into()),
-            Event::Timer(top),
-            Event::Fault(6),
-            Event::ProcessStarted(7.into()),
-            Event::SharedWork(8.into()),
-            Event::Message(9.into()),
-            Event::StationTimer(10.into()),
-            Event::StepTimeout(11.into()),
-            Event::Batch(12.into()),
-            Event::Cores(13),
-            Event::Rare(14),
-        ] {
-            assert_eq!(Event::unpack(event.pack()), event);
         }
     }
 }

@@ -17,7 +17,7 @@ macro_rules! ids {
             /// Stands for none. No run has so many.
             pub(crate) const NONE: Self = Self(u32::MAX);
 
-            pub(crate) const fn new(number: u32) -> Self {
+            $vis const fn new(number: u32) -> Self {
                 Self(number)
             }
 
@@ -90,29 +90,29 @@ ids! {
     /// A job of a station.
     pub(crate) JobId;
     /// The work of a task on shared cores, among that of its instance.
-    pub(crate) ShareId;
+    pub ShareId;
     /// The place of an instance, among those of all services. A successor may take it over.
-    pub(crate) SlotId;
+    pub SlotId;
     /// An instance. Its successor has another one, even in the same slot.
-    pub(crate) InstanceId;
+    pub InstanceId;
     /// An instance of a replicated service, among those of all such services.
-    pub(crate) ReplicaId;
+    pub ReplicaId;
     /// A service with a version and a configuration other than the model's own.
-    pub(crate) RevisionId;
+    pub RevisionId;
     /// An order.
-    pub(crate) OrderId;
+    pub OrderId;
     /// A place in the model that calls.
     pub(crate) SiteId;
     /// What one caller instance stores for one service and one policy.
     pub(crate) ChannelId;
     /// What one caller instance knows of the instances of one service.
-    pub(crate) PeersId;
+    pub PeersId;
     /// A message of a station that is in transit.
-    pub(crate) MessageId;
+    pub MessageId;
     /// A lost message that TCP will send again.
     pub(crate) SegmentId;
     /// A timer of a station.
-    pub(crate) TimerId;
+    pub TimerId;
 }
 
 /// One wait of a task for a station. Its number is unique within a run.

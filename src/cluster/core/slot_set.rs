@@ -2,11 +2,11 @@
 
 /// Some slots of a [`Slab`](super::Slab).
 #[derive(Debug, Default)]
-pub(crate) struct SlotSet(Vec<u64>);
+pub struct SlotSet(Vec<u64>);
 
 impl SlotSet {
     #[inline(always)]
-    pub(crate) fn insert(&mut self, slot: usize) {
+    pub fn insert(&mut self, slot: usize) {
         match self.0.get_mut(slot / 64) {
             Some(word) => *word |= 1 << (slot % 64),
             None => self.grow(slot),
@@ -21,16 +21,16 @@ impl SlotSet {
 
     /// The slot must have been inserted.
     #[inline(always)]
-    pub(crate) fn remove(&mut self, slot: usize) {
+    pub fn remove(&mut self, slot: usize) {
         self.0[slot / 64] &= !(1 << (slot % 64));
     }
 
-    pub(crate) fn len(&self) -> usize {
+    pub fn len(&self) -> usize {
         self.0.iter().map(|word| word.count_ones() as usize).sum()
     }
 
     /// In ascending order, every `stride`-th slot after the first `skipped`.
-    pub(crate) fn strided(&self, mut skipped: usize, stride: usize) -> impl Iterator<Item = usize> {
+    pub fn strided(&self, mut skipped: usize, stride: usize) -> impl Iterator<Item = usize> {
         let mut words = self.0.iter().enumerate();
         let (mut first, mut word) = (0, 0_u64);
         std::iter::from_fn(move || {
@@ -43,26 +43,5 @@ impl SlotSet {
             }
             Some(first + word.trailing_zeros() as usize)
         })
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn strides_are_those_of_a_sorted_list() {
-        let mut slots = Vec::from_iter((0..30).map(|n| n * n));
-        let mut set = SlotSet::default();
-        slots.iter().rev().for_each(|slot| set.insert(*slot));
-        set.remove(slots.remove(8));
-        assert_eq!(set.len(), slots.len());
-        for (skipped, stride) in [(0, 1), (2, 3), (0, 29), (28, 29), (29, 1)] {
-            let expected = slots.iter().copied().skip(skipped).step_by(stride);
-            assert!(
-                set.strided(skipped, stride).eq(expected),
-                "{skipped}, {stride}"
-            );
-        }
     }
 }

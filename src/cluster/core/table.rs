@@ -5,13 +5,13 @@ use std::ops::{Deref, DerefMut, Index, IndexMut};
 
 /// Values by number.
 #[derive(Debug)]
-pub(crate) struct Table<K, V> {
+pub struct Table<K, V> {
     values: Vec<V>,
     key: PhantomData<K>,
 }
 
 impl<K: From<u32>, V> Table<K, V> {
-    pub(crate) const fn new() -> Self {
+    pub const fn new() -> Self {
         Self {
             values: Vec::new(),
             key: PhantomData,

@@ -17,7 +17,7 @@ mod lifecycle;
 mod nodes;
 mod pods;
 mod reconciler;
-mod replica_sets;
+pub mod replica_sets;
 mod restarts;
 mod rollback;
 mod rollout;

@@ -8,17 +8,17 @@ pub(super) type SetId = usize;
 
 /// The instances that one deployment has brought. A restart makes a new set of the same version.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct ReplicaSet {
-    pub(super) version: u32,
-    pub(super) wanted: u32,
+pub struct ReplicaSet {
+    pub version: u32,
+    pub wanted: u32,
 }
 
 /// All sets of a service.
 #[derive(Debug)]
-pub(super) struct ReplicaSets {
-    pub(super) all: Vec<ReplicaSet>,
+pub struct ReplicaSets {
+    pub all: Vec<ReplicaSet>,
     /// The set that is to have all instances in the end.
-    pub(super) target: SetId,
+    pub target: SetId,
 }
 
 impl ReplicaSets {
@@ -53,7 +53,7 @@ impl ReplicaSets {
 
     /// The service is scaled to `replicas`, which changes the limit of all its instances from `before` to `after`. Several
     /// sets keep their proportions, so that scaling does not hasten the rollout of a version that may be bad.
-    pub(super) fn scale(&mut self, replicas: u32, before: u32, after: u32) {
+    pub fn scale(&mut self, replicas: u32, before: u32, after: u32) {
         let mut active =
             Vec::from_iter((0..self.all.len()).filter(|set| self.all[*set].wanted > 0));
         if active.len() <= 1 {
@@ -112,35 +112,5 @@ impl ReplicaSets {
             }
         }
         self.outdated() < progress.old
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn scaled(wanted: &[u32], replicas: u32, before: u32, after: u32) -> Vec<u32> {
-        let all = (0..).zip(wanted);
-        let all = all.map(|(version, &wanted)| ReplicaSet { version, wanted });
-        let mut sets = ReplicaSets {
-            all: all.collect(),
-            target: wanted.len() - 1,
-        };
-        sets.scale(replicas, before, after);
-        sets.all.iter().map(|set| set.wanted).collect()
-    }
-
-    /// The example under "Proportional scaling" in Kubernetes' page on Deployments: from 10 to 15, with a surge of 3.
-    #[test]
-    fn sets_grow_in_proportion() {
-        assert_eq!(scaled(&[8, 5], 15, 13, 18), [11, 7]);
-    }
-
-    #[test]
-    fn the_sum_is_right_whatever_is_rounded() {
-        for after in 0..20 {
-            let sets = scaled(&[1, 1, 1, 2], after, 5, after);
-            assert_eq!(sets.iter().sum::<u32>(), after, "{sets:?}");
-        }
     }
 }

@@ -8,7 +8,7 @@
 mod driver;
 pub(crate) mod events;
 mod leadership;
-mod log;
+pub mod log;
 mod replica;
 mod routing;
 mod steps;

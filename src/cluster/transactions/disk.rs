@@ -14,7 +14,7 @@ use std::collections::VecDeque;
 
 /// A record of one of the protocols.
 #[derive(Clone, Debug)]
-pub(crate) enum Record {
+pub enum Record {
     TwoPhase(two_phase::Record),
     Saga(saga::Record),
     Tcc(tcc::Record),
@@ -22,7 +22,7 @@ pub(crate) enum Record {
 
 /// A record that a state machine waits for.
 #[derive(Clone, Debug)]
-pub(crate) enum Forced {
+pub enum Forced {
     TwoPhase(two_phase::Record, two_phase::Token),
     Saga(saga::Record, saga::Token),
     /// With the number of the participant, unless it is the coordinator's.
@@ -67,7 +67,7 @@ pub(crate) struct Write {
 
 /// The log of an instance, and the forced writes.
 #[derive(Debug, Default)]
-pub(crate) struct Disk {
+pub struct Disk {
     log: OrderedMap<Txn, SmallVec<(u64, Record), 2>>,
     next: u64,
     /// Records before this position are stable.
@@ -82,7 +82,7 @@ pub(crate) struct Disk {
 
 impl Disk {
     /// Appends a record that no state machine waits for.
-    pub(crate) fn append(&mut self, txn: Txn, record: Record) {
+    pub fn append(&mut self, txn: Txn, record: Record) {
         let position = self.next;
         self.next += 1;
         self.log.get_or_default(txn).push((position, record));
@@ -90,7 +90,7 @@ impl Disk {
 
     /// Appends a record that must become stable, which takes this time if the disk is free. Returns that time
     /// if the write starts now, otherwise `None`.
-    pub(crate) fn force(&mut self, txn: Txn, forced: Forced, time: Duration) -> Option<Duration> {
+    pub fn force(&mut self, txn: Txn, forced: Forced, time: Duration) -> Option<Duration> {
         let position = self.next;
         match forced.part() {
             Some(_) => self.next += 1,
@@ -105,14 +105,14 @@ impl Disk {
     }
 
     /// The current write is complete: returns it, and the duration of the next one.
-    pub(crate) fn done(&mut self) -> Option<(Forced, Option<Duration>)> {
+    pub fn done(&mut self) -> Option<(Forced, Option<Duration>)> {
         let write = self.queue.pop_front()?;
         self.stable = write.position + 1;
         Some((write.forced, self.queue.front().map(|next| next.time)))
     }
 
     /// A crash: what is not stable is lost.
-    pub(crate) fn crash(&mut self) {
+    pub fn crash(&mut self) {
         self.queue.clear();
         self.recovered = false;
         let stable = self.stable;
@@ -123,7 +123,7 @@ impl Disk {
     }
 
     /// The stable records, the oldest first.
-    pub(crate) fn stable(&self) -> Vec<(Txn, Record)> {
+    pub fn stable(&self) -> Vec<(Txn, Record)> {
         let records = self.log.iter().flat_map(|(&txn, records)| {
             let stable = records
                 .iter()
@@ -137,14 +137,14 @@ impl Disk {
     }
 
     /// The stable records of one transaction, the oldest first.
-    pub(crate) fn stable_of(&self, txn: Txn) -> impl Iterator<Item = &Record> {
+    pub fn stable_of(&self, txn: Txn) -> impl Iterator<Item = &Record> {
         let records = self.log.get(&txn).into_iter().flatten();
         let stable = records.filter(|(position, _)| *position < self.stable);
         stable.map(|(_, record)| record)
     }
 
     /// Drops the records of a transaction, which are not needed any more.
-    pub(crate) fn discard(&mut self, txn: Txn) {
+    pub fn discard(&mut self, txn: Txn) {
         self.log.remove(&txn);
     }
 
@@ -154,59 +154,7 @@ impl Disk {
     }
 
     /// The transactions that have records.
-    pub(crate) fn transactions(&self) -> impl Iterator<Item = Txn> {
+    pub fn transactions(&self) -> impl Iterator<Item = Txn> {
         self.log.keys().copied()
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn aborted(txn: u64) -> Record {
-        Record::TwoPhase(two_phase::Record::Aborted { txn: Txn(txn) })
-    }
-
-    fn committed(txn: u64) -> Forced {
-        let record = two_phase::Record::Committed { txn: Txn(txn) };
-        // Tokens come from state machines: this one commits a transaction without participants.
-        let mut out = Vec::new();
-        let config = two_phase::ParticipantConfig {
-            work_timeout: Duration::MAX,
-            inquiry_interval: Duration::MAX,
-            cooperative: false,
-        };
-        let mut machine = two_phase::Participant::new(two_phase::Site(0), config).unwrap();
-        let now = clock::Instant::ZERO;
-        machine
-            .enlist(now, Txn(txn), two_phase::Site(1), &mut out)
-            .unwrap();
-        machine.on_prepare_decided(now, Txn(txn), two_phase::Vote::Yes, &mut out);
-        match out.pop() {
-            Some(two_phase::Action::Force(_, token)) => Forced::TwoPhase(record, token),
-            other => panic!("{other:?}"),
-        }
-    }
-
-    #[test]
-    fn forced_writes_are_serial_and_make_earlier_records_stable() {
-        let mut disk = Disk::default();
-        let ms = Duration::from_millis;
-        disk.append(Txn(1), aborted(1));
-        assert_eq!(disk.force(Txn(2), committed(2), ms(5)), Some(ms(5)));
-        disk.append(Txn(3), aborted(3));
-        assert_eq!(disk.force(Txn(4), committed(4), ms(7)), None);
-        let (_, next) = disk.done().unwrap();
-        assert_eq!(next, Some(ms(7)));
-        let stable: Vec<_> = disk.stable().iter().map(|(txn, _)| txn.0).collect();
-        assert_eq!(stable, [1, 2]);
-        disk.crash();
-        assert_eq!(disk.transactions().collect::<Vec<_>>(), [Txn(1), Txn(2)]);
-        assert!(disk.done().is_none());
-        // It becomes stable together with the next forced write, and not before.
-        disk.append(Txn(5), aborted(5));
-        assert_eq!(disk.stable_of(Txn(5)).count(), 0);
-        disk.discard(Txn(1));
-        assert_eq!(disk.transactions().collect::<Vec<_>>(), [Txn(2), Txn(5)]);
     }
 }

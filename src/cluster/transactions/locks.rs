@@ -10,7 +10,7 @@ pub(crate) type Claim = (Txn, u32);
 
 /// Keys that are locked, and the participants that wait for them.
 #[derive(Debug, Default)]
-pub(crate) struct Locks {
+pub struct Locks {
     /// Free keys have no entry.
     keys: OrderedMap<u32, Lock>,
 }
@@ -25,12 +25,12 @@ struct Lock {
 
 impl Locks {
     /// Whether a transaction can lock a key: it is free, or held by the same transaction.
-    pub(crate) fn is_free(&self, key: u32, txn: Txn) -> bool {
+    pub fn is_free(&self, key: u32, txn: Txn) -> bool {
         self.keys.get(&key).is_none_or(|lock| lock.holder == txn)
     }
 
     /// A participant locks a key that is free for it.
-    pub(crate) fn take(&mut self, key: u32, txn: Txn) {
+    pub fn take(&mut self, key: u32, txn: Txn) {
         let lock = self.keys.get_or_insert_with(key, || Lock {
             holder: txn,
             holds: 0,
@@ -41,14 +41,14 @@ impl Locks {
     }
 
     /// A participant waits for a locked key.
-    pub(crate) fn wait(&mut self, key: u32, claim: Claim) {
+    pub fn wait(&mut self, key: u32, claim: Claim) {
         if let Some(lock) = self.keys.get_mut(&key) {
             lock.waiting.push_back(claim);
         }
     }
 
     /// A participant stops waiting.
-    pub(crate) fn leave(&mut self, key: u32, claim: Claim) {
+    pub fn leave(&mut self, key: u32, claim: Claim) {
         if let Some(lock) = self.keys.get_mut(&key) {
             lock.waiting.retain(|waiting| *waiting != claim);
         }
@@ -56,7 +56,7 @@ impl Locks {
 
     /// A participant of the holder releases a key. Returns those that hold it from now on: the first in the
     /// queue, or one that is drawn from the key of a `race`, with the other participants of its transaction.
-    pub(crate) fn release(&mut self, key: u32, race: Option<u64>) -> Vec<Claim> {
+    pub fn release(&mut self, key: u32, race: Option<u64>) -> Vec<Claim> {
         let Some(lock) = self.keys.get_mut(&key) else {
             return Vec::new();
         };
@@ -90,7 +90,7 @@ impl Locks {
     }
 
     /// Locked keys, with their holder and the number of its participants that hold them.
-    pub(crate) fn held(&self) -> impl Iterator<Item = (u32, Txn, u32)> {
+    pub fn held(&self) -> impl Iterator<Item = (u32, Txn, u32)> {
         let keys = self.keys.iter();
         keys.map(|(&key, lock)| (key, lock.holder, lock.holds))
     }
@@ -99,53 +99,5 @@ impl Locks {
     pub(crate) fn waiting(&self) -> impl Iterator<Item = (u32, Claim)> {
         let keys = self.keys.iter();
         keys.flat_map(|(&key, lock)| lock.waiting.iter().map(move |&claim| (key, claim)))
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    const A: Txn = Txn(1);
-    const B: Txn = Txn(2);
-    const C: Txn = Txn(3);
-
-    #[test]
-    fn a_released_key_goes_to_the_next_in_line() {
-        let mut locks = Locks::default();
-        locks.take(7, A);
-        assert!(!locks.is_free(7, B) && locks.is_free(8, B));
-        locks.wait(7, (B, 0));
-        locks.wait(7, (C, 0));
-        assert_eq!(locks.release(7, None), [(B, 0)]);
-        assert!(locks.is_free(7, B) && !locks.is_free(7, C));
-        assert_eq!(locks.release(7, None), [(C, 0)]);
-        assert_eq!(locks.release(7, None), []);
-        assert_eq!(locks.held().count(), 0);
-    }
-
-    #[test]
-    fn a_withdrawn_claim_gets_no_key() {
-        let mut locks = Locks::default();
-        locks.take(7, A);
-        locks.wait(7, (B, 0));
-        locks.wait(7, (C, 1));
-        locks.leave(7, (B, 0));
-        assert_eq!(locks.release(7, None), [(C, 1)]);
-    }
-
-    #[test]
-    fn participants_of_one_transaction_share_a_key() {
-        let mut locks = Locks::default();
-        locks.take(7, A);
-        assert!(locks.is_free(7, A));
-        locks.take(7, A);
-        for claim in [(B, 0), (C, 0), (B, 1)] {
-            locks.wait(7, claim);
-        }
-        assert_eq!(locks.release(7, None), []);
-        assert_eq!(locks.release(7, None), [(B, 0), (B, 1)]);
-        assert_eq!(locks.release(7, None), []);
-        assert_eq!(locks.release(7, None), [(C, 0)]);
     }
 }

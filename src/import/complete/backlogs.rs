@@ -1,7 +1,7 @@
 //! Finds the queues that autoscalers follow.
 
-use crate::notation::names;
-use crate::system::System;
+use system::System;
+use system::notation::names;
 
 /// Gives each backlog its queue in the model: of those that the service consumes, the one with its name, or the only
 /// one. Leaves out the others, and an autoscaler that then has no target.

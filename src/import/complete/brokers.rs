@@ -1,10 +1,10 @@
 //! Turns message brokers into queues. Configuration shows who knows a broker, but not who sends and who receives.
 
 use super::kafka::role;
-use crate::notation::Words;
-use crate::system::kafka::KafkaPart;
-use crate::system::roles::{Role, is_front};
-use crate::system::{Queue, Service, Step, System, telling_words};
+use system::kafka::KafkaPart;
+use system::notation::Words;
+use system::roles::{Role, is_front};
+use system::{Queue, Service, Step, System, telling_words};
 
 /// Words in the names of services that take messages.
 const CONSUMERS: Words = Words("worker consumer processor listener subscriber handler queue");

@@ -1,9 +1,9 @@
 //! Gives calls the settings that their caller has for all of them, and those that its HTTP client has by itself.
 
-use crate::notation::guess::one_of;
-use crate::system::data::EndpointKind;
-use crate::system::{CallSettings, Calls, Client, Origin, Slot, System};
 use std::collections::BTreeSet;
+use system::data::EndpointKind;
+use system::notation::guess::one_of;
+use system::{CallSettings, Calls, Client, Origin, Slot, System};
 
 /// The connections for each callee by the defaults of HttpClient 5.5 and of Spring Cloud OpenFeign 4.3, and the wait for one.
 const APACHE_CONNECTIONS: u32 = 5;

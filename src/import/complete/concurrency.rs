@@ -2,8 +2,8 @@
 //! What neither does is written as an assumption with its range.
 
 use super::machines;
-use crate::notation::{digits, guess};
-use crate::system::{CALLERS_LIMIT, CpuShare, Origin, Service, Sourced, System};
+use system::notation::{digits, guess};
+use system::{CALLERS_LIMIT, CpuShare, Origin, Service, Sourced, System};
 
 /// The workers of a server that has no limit.
 pub(super) const UNLIMITED: u32 = 10_000;

@@ -1,8 +1,8 @@
 //! Finds settings that contradict each other.
 
-use crate::notation::duration;
-use crate::notation::units::nanos;
-use crate::system::{CallSettings, Origin, Slot, Sourced, System};
+use system::notation::duration;
+use system::notation::units::nanos;
+use system::{CallSettings, Origin, Slot, Sourced, System};
 
 /// Notes timeouts that end a call before its attempts, and settings of one call that contradict each other.
 pub(crate) fn check(system: &mut System) {

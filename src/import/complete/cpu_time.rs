@@ -1,8 +1,8 @@
 //! The account of CPU time: the steps of a service add up to its CPU metrics, and no time counts twice. What a recording
 //! leaves open about the amount of work becomes the range of `run.work`.
 
-use crate::notation::digits;
-use crate::system::{IDLE, Service, Sourced, Step, System};
+use system::notation::digits;
+use system::{IDLE, Service, Sourced, Step, System};
 
 /// CPU metrics that exceed the traced work by less than this share agree with it.
 const NOISE: f64 = 0.05;

@@ -1,9 +1,9 @@
 //! Which services get requests from users, where no recording shows it, and what to ask about the others.
 
-use crate::notation::names;
-use crate::system::roles::is_front;
-use crate::system::{Origin, Service, Step, System};
 use std::collections::BTreeMap;
+use system::notation::names;
+use system::roles::is_front;
+use system::{Origin, Service, Step, System};
 
 /// The evidence that users call a service that no other service calls, from the weakest to the strongest.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

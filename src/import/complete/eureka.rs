@@ -1,8 +1,8 @@
 //! Gives `preset: eureka` to the services that register, from their own settings and those of their callers and server.
 
-use crate::notation::FlowMap;
-use crate::system::eureka::{EXPIRATION, Eureka, Party, RENEWAL, SETTINGS, Setting};
-use crate::system::{Origin, Service, Site, System};
+use system::eureka::{EXPIRATION, Eureka, Party, RENEWAL, SETTINGS, Setting};
+use system::notation::FlowMap;
+use system::{Origin, Service, Site, System};
 
 pub(super) fn add(system: &mut System) {
     let server = server(system);

@@ -1,7 +1,7 @@
 //! The mean time and the rate of each endpoint, as its steps give them without any queueing.
 
-use crate::system::{Step, System};
 use std::collections::BTreeMap;
+use system::{Step, System};
 
 /// Requests that pass more services than this are not followed.
 const MAX_DEPTH: usize = 64;

@@ -1,8 +1,8 @@
 //! gRPC's `hedgingPolicy`, which only the clients in some languages carry out (gRFC A6).
 
-use crate::notation::guess::one_of;
-use crate::notation::{FlowMap, Words};
-use crate::system::{CallSettings, Origin, Service, Slot, Sourced, System};
+use system::notation::guess::one_of;
+use system::notation::{FlowMap, Words};
+use system::{CallSettings, Origin, Service, Slot, Sourced, System};
 
 const HEDGING: Words = Words("java kotlin dotnet nodejs");
 /// gRPC-Go, and the clients that are built on gRPC's core in C.

@@ -3,8 +3,8 @@
 //! Calm latencies are the same whether a remote call is made with the connection in hand or not. The capacity is not.
 
 use super::flow::{Flow, weighted};
-use crate::notation::names;
-use crate::system::{GapKind, Holding, Service, Step};
+use system::notation::names;
+use system::{GapKind, Holding, Service, Step};
 
 /// Two explanations of a pool's usage are equally good if their errors differ by less than this share of it.
 const NOISE: f64 = 0.05;

@@ -1,11 +1,11 @@
 //! Health checks and probes that send a request. Whether they notice a slow or a failing instance depends on the handler of their
 //! path, which only traces show.
 
-use crate::notation::Words;
-use crate::notation::guess::one_of;
-use crate::system::checks::{CheckKind, HttpCheck};
-use crate::system::routes::path_of;
-use crate::system::{Endpoint, Origin, Service, Sourced, System};
+use system::checks::{CheckKind, HttpCheck};
+use system::notation::Words;
+use system::notation::guess::one_of;
+use system::routes::path_of;
+use system::{Endpoint, Origin, Service, Sourced, System};
 
 /// Gives each such check its `endpoint`, once all services have theirs.
 pub(crate) fn find_endpoints(system: &mut System) {

@@ -1,8 +1,8 @@
 //! Gives the queues on Kafka their preset, their brokers, and the settings of their producers and consumers.
 
-use crate::notation::{guess, names, units};
-use crate::system::kafka::{HEARTBEAT, INITIAL_DELAY, KafkaPart, KafkaSettings, PROTOCOL, SESSION};
-use crate::system::{Origin, Queue, QueueKeys, Service, Site, Sourced, Step, System};
+use system::kafka::{HEARTBEAT, INITIAL_DELAY, KafkaPart, KafkaSettings, PROTOCOL, SESSION};
+use system::notation::{guess, names, units};
+use system::{Origin, Queue, QueueKeys, Service, Site, Sourced, Step, System};
 
 const SOFTWARE: &str = "Kafka 4.3";
 const LINGER: &str = "producer.linger";

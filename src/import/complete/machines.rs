@@ -1,10 +1,10 @@
 //! Which services share a machine, and how many cores it has. Each machine becomes a zone of the model. What neither
 //! files nor traces say is written as an assumption with its range.
 
-use crate::notation::{digits, guess, names};
-use crate::system::machines::{Kind, Machine, Placement, Room, Zone};
-use crate::system::{Origin, Service, Sourced, System};
 use std::collections::{BTreeMap, BTreeSet};
+use system::machines::{Kind, Machine, Placement, Room, Zone};
+use system::notation::{digits, guess, names};
+use system::{Origin, Service, Sourced, System};
 
 /// The cores of a large machine.
 pub(crate) const LARGE: f64 = 64.0;

@@ -7,7 +7,7 @@ mod clients;
 mod concurrency;
 mod contradictions;
 mod cpu_time;
-mod cycles;
+pub mod cycles;
 mod entries;
 mod eureka;
 mod flow;
@@ -28,10 +28,10 @@ pub(crate) use concurrency::SEE_CPU;
 pub use cpu_time::least_work;
 pub(crate) use cpu_time::work;
 
-use crate::notation::names::{self, UsedNames};
-use crate::system::roles::is_called_at_startup;
-use crate::system::{Endpoint, Origin, Queue, Rate, Sourced, Step, System, Workload};
 use std::collections::BTreeSet;
+use system::notation::names::{self, UsedNames};
+use system::roles::is_called_at_startup;
+use system::{Endpoint, Origin, Queue, Rate, Sourced, Step, System, Workload};
 
 /// The work of a request if nothing is known about it, at an instance with a whole core. One with less is taken to
 /// have less to do.

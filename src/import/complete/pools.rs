@@ -3,8 +3,8 @@
 use super::concurrency::UNLIMITED;
 use super::flow::Flow;
 use super::holding::Holder;
-use crate::notation::{duration, guess};
-use crate::system::{CallLimit, Origin, Pool, Service, Sourced, Step, System};
+use system::notation::{duration, guess};
+use system::{CallLimit, Origin, Pool, Service, Sourced, Step, System};
 
 /// The size of a pool that no file states: the default of HikariCP and of node-postgres.
 const SIZE: u32 = 10;

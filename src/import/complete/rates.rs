@@ -1,7 +1,7 @@
 //! Gives workloads the rates that metrics have recorded.
 
-use crate::system::{Rate, Recorded, Sourced, System};
 use std::collections::BTreeSet;
+use system::{Rate, Recorded, Sourced, System};
 
 /// Sets the rates of workloads to those recorded for their services, in proportion to the traces.
 pub(crate) fn apply(system: &mut System) {

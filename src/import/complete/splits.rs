@@ -1,6 +1,6 @@
 //! Requests that a mesh or a gateway divides among services, where no trace shows how many each gets.
 
-use crate::system::{Origin, Step, System};
+use system::{Origin, Step, System};
 
 /// Turns the calls of each split into a choice, and gives workloads their share of the assumed rate.
 pub(crate) fn apply(system: &mut System) {

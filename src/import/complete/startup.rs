@@ -1,7 +1,7 @@
 //! The time that an instance takes to start, which decides what a rollout, a restart or a scale-out costs.
 
-use crate::notation::{Words, duration, guess};
-use crate::system::{Origin, Service, System};
+use system::notation::{Words, duration, guess};
+use system::{Origin, Service, System};
 
 /// The seconds that a start usually takes. They are estimates, not measurements.
 #[derive(Clone, Copy)]

@@ -2,8 +2,8 @@
 //! around a guess, and learns nothing from a model that is overloaded at all of its values.
 
 use super::flow::Flow;
-use crate::notation::Distribution;
-use crate::system::{LoadStep, Origin, Service, Sourced, Step, System};
+use system::notation::Distribution;
+use system::{LoadStep, Origin, Service, Sourced, Step, System};
 
 /// The guessed work leaves a service at most this busy at the highest load of a test.
 const MAX_UTILIZATION: f64 = 0.5;

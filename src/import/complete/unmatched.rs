@@ -1,9 +1,9 @@
 //! Finds the calls that settings with an unknown name in code belong to, or asks for them.
 
 use super::flow::Flow;
-use crate::notation::names;
-use crate::system::{Service, System, Unmatched};
 use std::collections::BTreeMap;
+use system::notation::names;
+use system::{Service, System, Unmatched};
 
 /// Counters of the same calls differ by less than this share.
 const SAME_RATE: f64 = 0.05;

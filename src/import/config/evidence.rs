@@ -4,9 +4,10 @@ use super::document::Node;
 use super::files::{Caller, Files, application, authority, file_name, folder, project_name};
 use super::parts::{self, Application, Description, Platform, Purpose};
 use super::{Configuration, dotnet, formats, templates};
-use crate::notation::Words;
-use crate::system::{System, Unreadable};
+use crate::document::Notes;
 use std::collections::{BTreeMap, BTreeSet};
+use system::notation::Words;
+use system::{System, Unreadable};
 
 impl Configuration {
     /// Keeps one description of the system.

@@ -4,7 +4,7 @@ use super::document::Node;
 use super::document::unread::harmless;
 use super::files::Format;
 use super::{dotnet, envoy, grpc, haproxy, kafka, nginx, servers, spring};
-use crate::notation::Words;
+use system::notation::Words;
 
 const fn of_spring(name: &'static str) -> Format {
     Format {

@@ -2,10 +2,11 @@
 
 use super::document::Node;
 use super::files::Files;
-use crate::notation::guess::one_of;
-use crate::notation::{self, Balancer, FlowMap, names};
-use crate::system::{CallSettings, Origin, Slot, System};
+use crate::document::Notes;
 use std::collections::BTreeMap;
+use system::notation::guess::one_of;
+use system::notation::{self, Balancer, FlowMap, names};
+use system::{CallSettings, Origin, Slot, System};
 
 /// gRPC treats more attempts as five.
 const MAX_ATTEMPTS: u32 = 5;

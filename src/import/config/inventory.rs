@@ -3,11 +3,11 @@
 
 use super::document::unread::{failure_handling_in, harmless, is_of_container};
 use super::files::{Files, file_name};
-use crate::notation::Words;
-use crate::system::roles::is_monitoring;
-use crate::system::{System, Weight};
 use std::collections::BTreeSet;
 use std::ops::Range;
+use system::notation::Words;
+use system::roles::is_monitoring;
+use system::{System, Weight};
 
 /// Why a document is left out although its file could be read.
 const UNUSED: &str = "left out, as no imported service is known to run with it; if one does, import it in place of its alternatives";

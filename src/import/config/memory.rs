@@ -1,8 +1,8 @@
 //! The memory limit of a service. No file says how much of it a request takes.
 
 use super::document::Node;
-use crate::notation::units;
-use crate::system::System;
+use system::System;
+use system::notation::units;
 
 /// Gives a service the limit that `node` states, unless it has one.
 pub(super) fn add_limit(name: &str, bytes: f64, node: &Node, system: &mut System) {

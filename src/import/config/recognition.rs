@@ -3,14 +3,14 @@
 use super::document::{Node, ParseError, variables, yaml};
 use super::files::{Caller, Format, file_name};
 use super::{Configuration, compose, formats, inventory, kafka, mesh, templates};
-use crate::notation::Words;
+use system::notation::Words;
 
 /// Why a file without any known content is refused.
-pub(crate) const NOTHING_KNOWN: &str = "nothing in it is recognised";
+pub const NOTHING_KNOWN: &str = "nothing in it is recognised";
 
 /// Whether a file has the name of some program's settings, in a format of its own. If no reader knows that, the file is
 /// neither broken YAML nor a broken export.
-pub(crate) fn is_settings_file(name: &str) -> bool {
+pub fn is_settings_file(name: &str) -> bool {
     const ENDINGS: Words = Words(
         "conf cfg cnf config ini properties toml xml hcl vcl py rb js Caddyfile Dockerfile Procfile",
     );
@@ -22,7 +22,7 @@ pub(crate) fn is_settings_file(name: &str) -> bool {
 
 impl Configuration {
     /// Adds a file; returns its format.
-    pub(crate) fn add(&mut self, name: &str, text: &str) -> Result<&'static str, ParseError> {
+    pub fn add(&mut self, name: &str, text: &str) -> Result<&'static str, ParseError> {
         let format = self.recognise(name, &templates::without_maven_placeholders(name, text));
         match &format {
             Ok(_) => self.inventory.add(name, text),
@@ -35,7 +35,7 @@ impl Configuration {
     }
 
     /// Accounts for a file whose bytes are no text.
-    pub(crate) fn add_undecodable(&mut self, name: &str, why: &str) {
+    pub fn add_undecodable(&mut self, name: &str, why: &str) {
         self.inventory.add_refused(name, "", why, false);
     }
 

@@ -2,10 +2,10 @@
 
 use super::document::{Node, ParseError, Value, yaml};
 use super::files::file_name;
-use crate::notation::Words;
 use regex_lite::Regex;
 use std::borrow::Cow;
 use std::sync::LazyLock;
+use system::notation::Words;
 
 /// Refuses a template of Helm. `documents` are those of its text, if that is YAML: in rendered manifests, the files in
 /// ConfigMaps may be templates of other programs.

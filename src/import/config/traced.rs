@@ -1,9 +1,9 @@
 //! Finds the service of the traces that runs in a container, which often has another name.
 
 use super::document::Node;
-use crate::notation::names;
-use crate::system::{System, roles};
 use std::collections::BTreeMap;
+use system::notation::names;
+use system::{System, roles};
 
 /// The services of traces, by the names that containers may have.
 pub(super) struct Traced {

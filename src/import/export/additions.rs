@@ -1,7 +1,7 @@
 //! Adds the text of a site to the lines of a file, in the style of those around it.
 
 use super::file::Line;
-use crate::system::Addition;
+use system::Addition;
 
 /// The texts that the line at this position may get; further lines in them are added. A line of YAML may begin several
 /// maps, so there is one text for each.

@@ -2,13 +2,13 @@
 
 use super::record::{Record, Role};
 use super::values::{self, Value, Values, entries, take_calls};
-use crate::config::Configuration;
-use crate::system::{
-    Client, Endpoint, Origin, Queue, Rate, Service, Sites, Sourced, Step, System, Workload,
-};
 use crate::{complete, write};
+use config::Configuration;
 use model::{Loaded, Set, Sources};
 use serde_json::Value as Json;
+use system::{
+    Client, Endpoint, Origin, Queue, Rate, Service, Sites, Sourced, Step, System, Workload,
+};
 
 /// What some files describe.
 pub(super) struct Again {

@@ -3,9 +3,9 @@
 use super::file::{Edit, File, Line};
 use super::numbers::{self, Fractions, Number};
 use super::values::Value;
-use crate::notation::Words;
 use model::Dimension;
 use std::rc::Rc;
+use system::notation::Words;
 
 /// So many are tried for one value.
 const MOST: usize = 40;

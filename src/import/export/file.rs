@@ -2,7 +2,7 @@
 
 use super::record::Role;
 use super::secrets;
-use crate::notation::checksum;
+use system::notation::checksum;
 
 /// The unchanged lines around a change, where they hold no secret.
 const CONTEXT: usize = 3;

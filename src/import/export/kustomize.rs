@@ -4,9 +4,9 @@
 //! `transformers` run after these, and see the objects as they are rendered (kustomize 5.8).
 
 use super::secrets;
-use crate::config::{Node, NodeValue, yaml};
-use crate::notation::{Words, checksum};
+use config::{Node, NodeValue, yaml};
 use serde_json::Value as Json;
+use system::notation::{Words, checksum};
 
 /// A field of an object that changes.
 pub(super) struct Operation {

@@ -9,7 +9,7 @@ mod candidates;
 mod file;
 mod implied;
 mod kustomize;
-pub(crate) mod library;
+pub mod library;
 mod numbers;
 mod reasons;
 mod record;
@@ -20,13 +20,13 @@ mod values;
 
 pub(crate) use record::Record;
 
-use crate::notation::names::shown;
-use crate::system::Note;
 use file::File;
 use model::Sources;
 use search::{Failure, Search, State};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::rc::Rc;
+use system::Note;
+use system::notation::names::shown;
 use values::{Key, ORDER, Origins, Values};
 
 /// What an imported model knows of its import.

@@ -1,8 +1,8 @@
 //! The numbers in the lines of a file, and how others are written in their places.
 
-use crate::notation::units;
 use model::Dimension;
 use std::ops::Range;
+use system::notation::units;
 
 /// Units, each with the next smaller one and its number in it.
 const STEPS: [(&str, &str, f64); 6] = [

@@ -2,11 +2,11 @@
 //! value. With these, an export needs neither the traces nor the options of the import.
 
 use super::values::{self, Values};
-use crate::config::Configuration;
-use crate::notation::checksum::letters;
-use crate::system::{Client, System};
+use config::Configuration;
 use model::Sources;
 use std::collections::{BTreeMap, BTreeSet};
+use system::notation::checksum::letters;
+use system::{Client, System};
 
 const TITLE: &str =
     "# For `stormglass export`: what was imported, with checksums. Keep these lines as they are.";

@@ -7,11 +7,11 @@ use super::file::{Edit, File, Line, joined};
 use super::record::Record;
 use super::values::{self, Key, ORDER, Origins, Value, Values};
 use super::{additions, numbers};
-use crate::notation::digits;
-use crate::system::{Addition, Site, System};
 use model::Dimension;
 use std::collections::VecDeque;
 use std::rc::Rc;
+use system::notation::digits;
+use system::{Addition, Site, System};
 
 /// So many numbers are tried in one place.
 const GUESSES: usize = 5;
@@ -97,7 +97,7 @@ impl Search<'_> {
         let is_rounded = |((kind, own), (_, wanted)): ((_, f64), (_, f64))| {
             let rounded = match kind {
                 Dimension::Duration => {
-                    model::parse_quantity(&crate::notation::duration(wanted * 1e6))
+                    model::parse_quantity(&system::notation::duration(wanted * 1e6))
                 }
                 Dimension::Number if wanted.fract() != 0.0 => {
                     model::parse_quantity(&digits(wanted))

@@ -1,8 +1,8 @@
 //! The lines that a diff must not show.
 
 use super::file::Line;
-use crate::notation::Words;
 use recordings::redact;
+use system::notation::Words;
 
 /// Parts of names that are only those of secrets.
 const SURE: Words = Words("passw passphrase secret credential private apikey authorization bearer");

@@ -4,7 +4,7 @@ use super::additions;
 use super::file::Edit;
 use super::search::{Failure, Search, State};
 use super::values::{self, Key};
-use crate::system::{Addition, Site};
+use system::{Addition, Site};
 
 impl Search<'_> {
     /// The files after a switch, and after the numbers that the wanted values need then. `failure` is that of numbers alone.

@@ -1,7 +1,7 @@
 //! A model as single values, by which two models are compared. Policies count by the calls that have them, since their
 //! names depend on which calls have the same.
 
-use crate::config::{Node, yaml};
+use config::{Node, yaml};
 use model::{Dimension, Sources, parse_quantity};
 use serde_json::Value as Json;
 use std::collections::{BTreeMap, BTreeSet};

@@ -4,13 +4,13 @@
 
 use super::log::{CUT_OFF, Outcome};
 use super::{Log, MAX_LINE_BYTES, Table};
-use crate::notation::median;
-use crate::system::ParseError;
 use quick_xml::events::Event;
 use quick_xml::name::QName;
 use quick_xml::{Reader, XmlVersion};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{BufRead, Read};
+use system::ParseError;
+use system::notation::median;
 
 pub(super) const COLUMNS: [&str; 4] = ["timeStamp", "elapsed", "label", "success"];
 /// How the message of a transaction controller begins.

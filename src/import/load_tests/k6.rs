@@ -4,10 +4,10 @@
 
 use super::log::{CUT_OFF, Outcome};
 use super::{Found, Log, MAX_LINE_BYTES, Table, table};
-use crate::system::{LoadStep, Pace, ParseError, StepRequests};
 use recordings::k6::{Line, METRICS, Tags, point};
 use serde_json::Value;
 use std::io::{BufRead, Read};
+use system::{LoadStep, Pace, ParseError, StepRequests};
 
 pub(super) const COLUMNS: [&str; 3] = ["metric_name", "metric_value", "timestamp"];
 const NO_POINT: &str = "this is no point of k6, which has a time and a value of at least 0: give the file as \

@@ -1,11 +1,11 @@
 //! What the methods of a load test say about endpoints that traces and metrics show without one.
 
-use crate::notation::names;
-use crate::system::{Sourced, System};
 use recordings::effects;
+use system::notation::names;
+use system::{Sourced, System};
 
 /// Gives the target of each workload the kind of the requests to its path, unless it has a kind. The only workload gets all requests.
-pub(crate) fn add_kinds(system: &mut System) {
+pub fn add_kinds(system: &mut System) {
     let requests = system.steps.iter().flat_map(|step| &step.requests);
     let sent = requests.filter(|requests| requests.target.is_none() && !requests.name.is_empty());
     let sent = Vec::from_iter(sent.map(|requests| requests.name.clone()));

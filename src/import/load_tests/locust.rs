@@ -6,11 +6,11 @@
 use super::log::CUT_OFF;
 use super::stretches::{self, Tick};
 use super::{Found, NO_REQUEST, Table};
-use crate::notation::bisect;
-use crate::notation::requests;
-use crate::system::{LoadStep, Pace, ParseError, StepRequests};
 use std::collections::BTreeMap;
 use std::io::BufRead;
+use system::notation::bisect;
+use system::notation::requests;
+use system::{LoadStep, Pace, ParseError, StepRequests};
 
 pub(super) const STATS: [&str; 7] = [
     "Request Count",

@@ -2,11 +2,11 @@
 
 use super::stretches::{self, Tick};
 use super::{Found, NO_REQUEST};
-use crate::notation::median;
-use crate::notation::requests;
-use crate::notation::status::is_failure;
-use crate::system::{LoadStep, Pace, ParseError, StepRequests};
 use std::collections::BTreeMap;
+use system::notation::median;
+use system::notation::requests;
+use system::notation::status::is_failure;
+use system::{LoadStep, Pace, ParseError, StepRequests};
 
 /// More names are those of single requests.
 const MAX_KINDS: usize = 1_000;

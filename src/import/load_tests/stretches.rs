@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use crate::notation::median;
+use system::notation::median;
 
 /// A step is at least so long, and has so many requests.
 pub(super) const SECONDS: f64 = 5.0;

@@ -1,8 +1,8 @@
 //! The results of a load test in a CSV file of any length, row by row.
 
-use crate::system::ParseError;
 use ::table::{DayOrder, Decimal, Timestamp, unix_seconds};
 use std::io::BufRead;
+use system::ParseError;
 
 pub(super) struct Table<'a> {
     table: ::table::Table<'a>,

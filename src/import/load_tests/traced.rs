@@ -1,14 +1,14 @@
 //! Traces as steps: those of several loads, or the one load beside a load test.
 
 use super::log::{Log, Outcome, Request};
-use crate::system::{LoadStep, System};
+use system::{LoadStep, System};
 
 /// Traces are of several loads if two steps with so many requests differ by this factor.
 const REQUESTS: f64 = 100.0;
 const FACTOR: f64 = 2.0;
 
 /// Adds the steps of the traces, if their load varies or there are other steps.
-pub(crate) fn add_traced(system: &mut System) {
+pub fn add_traced(system: &mut System) {
     let mut log = Log::default();
     let traced = std::mem::take(&mut system.traced);
     for (kind, (measured, starts)) in (0..u16::MAX).zip(system.measured.iter().zip(&traced.starts))

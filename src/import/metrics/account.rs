@@ -6,9 +6,9 @@ use super::labels;
 use super::members;
 use super::series::{Series, rate};
 use super::traffic::{Routes, SKEW, Traffic, counters};
-use crate::notation::{Words, digits, names};
-use crate::system::{GapKind, MetricUse, Origin, System};
 use std::collections::{BTreeMap, BTreeSet};
+use system::notation::{Words, digits, names};
+use system::{GapKind, MetricUse, Origin, System};
 
 /// Kubernetes and Prometheus ask an instance every few seconds. More requests a second than this, if they are also most
 /// of a service's, may be those of users.
@@ -187,7 +187,7 @@ pub(super) fn add_missing(traffic: &Traffic<'_>, cpu: &Cpu<'_>, system: &mut Sys
 
 /// Names the limits that a model of metrics only assumes. The range of each spans a factor of two or more, and times at a
 /// healthy load do not show which is right.
-pub(crate) fn add_guessed_limits(assumptions: &[model::Assumption], system: &mut System) {
+pub fn add_guessed_limits(assumptions: &[model::Assumption], system: &mut System) {
     const LIMITS: Words = Words("cores workers instances nodes cpu_share");
     let paths = assumptions.iter().map(|assumption| assumption.first_path());
     let limits = paths.filter(|path| path.rsplit('.').next().is_some_and(|key| LIMITS.has(key)));

@@ -3,12 +3,12 @@
 use super::meaning::Meaning;
 use super::named::NamedMetric;
 use super::store::{NAME, Raw, Store};
-use crate::system::{Gap, GapKind};
 use recordings::prometheus::{Answer, Native, Values};
 use std::rc::Rc;
+use system::{Gap, GapKind};
 
 /// Whether a file that begins like this has answers in JSON.
-pub(crate) fn is_answer(head: &[u8]) -> bool {
+pub fn is_answer(head: &[u8]) -> bool {
     let head = String::from_utf8_lossy(&head[..head.len().min(4096)]);
     let has = |key: &str| head.contains(&format!("\"{key}\""));
     // Some programs sort the keys.

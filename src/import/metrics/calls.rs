@@ -6,9 +6,9 @@ use super::operations::{Operation, Operations};
 use super::regression::{self, divide};
 use super::series::{Period, Series};
 use super::traffic::{self, SKEW, Traffic};
-use crate::notation::{percent, requests};
-use crate::system::System;
 use std::collections::BTreeMap;
+use system::System;
+use system::notation::{percent, requests};
 
 /// Counters of two services are read at different times. For that, their totals may differ by this share.
 const COUNT_NOISE: f64 = 0.01;

@@ -5,9 +5,9 @@ use super::naming::Naming;
 use super::series::{Period, Series, in_each, seconds, total};
 use super::store::Recording;
 use super::timeline::windows;
-use crate::notation::{Words, digits};
-use crate::system::{GapKind, Origin, Service, Sourced, System, roles};
 use std::collections::BTreeMap;
+use system::notation::{Words, digits};
+use system::{GapKind, Origin, Service, Sourced, System, roles};
 
 /// The seconds of CPU time of all instances of a service.
 pub(super) struct Usage<'a> {

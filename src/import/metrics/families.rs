@@ -1,8 +1,8 @@
 //! What is known of some metrics beyond their type, unit and labels: a row for each family that counts requests, and for
 //! each fact about the platform. The README of this crate has the sources.
 
-use crate::notation::Words;
 use Protocol::{Database, Http, Rpc};
+use system::notation::Words;
 
 /// Metrics of requests that one tool records at one end of a call. Names are as Prometheus stores them.
 pub(super) struct Family {

@@ -3,10 +3,10 @@
 
 use super::handlers::Evidence;
 use super::timeline::merged;
-use crate::notation::names::{self, UsedNames};
-use crate::notation::percent;
-use crate::system::{Endpoint, GapKind, Origin, Sourced, Step, System};
 use std::collections::BTreeMap;
+use system::notation::names::{self, UsedNames};
+use system::notation::percent;
+use system::{Endpoint, GapKind, Origin, Sourced, Step, System};
 
 /// Counts at two places differ by a smaller share of the requests by chance.
 const MIN_REFUSED: f64 = 0.005;

@@ -6,7 +6,7 @@ use super::labels::Shape;
 use super::meaning::{self, Meaning, Metric, NOT_REQUESTS, OF_COUNTERS};
 use super::series::Form;
 use super::store::{NAME, Raw, Store};
-use crate::notation::Words;
+use system::notation::Words;
 
 /// Labels that only metrics of requests have.
 const OF_REQUESTS: Words = Words(

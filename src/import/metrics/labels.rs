@@ -5,10 +5,10 @@ use super::families::{
 };
 use super::series::{Labels, Series};
 use super::store::NAME;
-use crate::notation::{Words, requests};
-use crate::system::Sourced;
-use crate::system::data::EndpointKind;
 use recordings::effects;
+use system::Sourced;
+use system::data::EndpointKind;
+use system::notation::{Words, requests};
 
 /// Labels that Prometheus gives to a target. The target's own labels with these names get `exported_` before them.
 pub(super) const EXPORTED: Words = Words("instance pod container namespace endpoint");

@@ -3,9 +3,9 @@
 
 use super::families::{FACTS, FAMILIES, Family, GUESSED_CPU, Part, Protocol, Side};
 use super::named::NamedMetric;
-use crate::notation::Words;
 use serde::Deserialize;
 use std::collections::BTreeMap;
+use system::notation::Words;
 
 /// The ends of the names of the series of a histogram or a summary.
 pub(super) const PARTS: [(&str, Part); 3] = [

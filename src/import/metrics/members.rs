@@ -7,10 +7,10 @@ use super::naming;
 use super::series::Series;
 use super::store::Recording;
 use super::tally::bound;
-use crate::notation::{Words, names};
-use crate::system::{Endpoint, Step, System, roles};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
+use system::notation::{Words, names};
+use system::{Endpoint, Step, System, roles};
 
 /// A series, and what it is a part of. One series may show both ends of a call, and is then two members.
 #[derive(Clone, Copy)]

@@ -1,11 +1,11 @@
 //! The mean and the variance of durations that follow each other, or run side by side.
 
-use crate::notation::normal_below;
+use system::notation::normal_below;
 
 #[derive(Clone, Copy, Default)]
-pub(super) struct Moments {
-    pub(super) mean: f64,
-    pub(super) variance: f64,
+pub struct Moments {
+    pub mean: f64,
+    pub variance: f64,
 }
 
 impl Moments {
@@ -27,7 +27,7 @@ impl Moments {
     }
 
     /// The longer of two, as if both were normal (Clark, 1961).
-    pub(super) fn beside(self, other: Self) -> Self {
+    pub fn beside(self, other: Self) -> Self {
         let spread = (self.variance + other.variance).sqrt().max(1e-9);
         let z = (self.mean - other.mean) / spread;
         let (chance, density) = (
@@ -43,23 +43,5 @@ impl Moments {
             mean,
             variance: (squares - mean * mean).max(0.0),
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_longer_of_two_normal_times_has_the_known_moments() {
-        let one = Moments {
-            mean: 10.0,
-            variance: 1.0,
-        };
-        let (both, pi) = (one.beside(one), std::f64::consts::PI);
-        assert!(
-            (both.mean - 10.0 - 1.0 / pi.sqrt()).abs() < 1e-9
-                && (both.variance - 1.0 + 1.0 / pi).abs() < 1e-9
-        );
     }
 }

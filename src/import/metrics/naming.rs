@@ -4,9 +4,9 @@ use super::families::{
     Family, OF_CALLED_ROUTE, OF_CONTAINER, OF_NAMESPACE, OF_PORT, OF_SERVICE, OF_STORE, Side,
 };
 use super::series::Series;
-use crate::notation::{Words, names};
-use crate::system::{Origin, System, roles, telling_words};
 use std::collections::BTreeMap;
+use system::notation::{Words, names};
+use system::{Origin, System, roles, telling_words};
 
 /// The service at a host name that is used in a namespace, by the other files.
 pub(crate) type Hosts<'a> = &'a dyn Fn(Option<&str>, &str) -> Option<String>;

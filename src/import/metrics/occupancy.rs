@@ -7,7 +7,7 @@ use super::platform::origin;
 use super::series::{Period, Series, extent, rate, seconds, total};
 use super::store::Recording;
 use super::traffic::{Traffic, counters};
-use crate::system::{InUse, Pool, Sourced, System};
+use system::{InUse, Pool, Sourced, System};
 
 /// `calm` are the periods from which the model has its times; without them, the whole recording counts.
 pub(super) fn add(

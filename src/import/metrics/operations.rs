@@ -6,9 +6,9 @@ use super::series::{ALWAYS, Period, in_each};
 use super::tally::Tally;
 use super::timeline::merged;
 use super::traffic::{Routes, Traffic};
-use crate::notation::names::{self, UsedNames};
-use crate::system::System;
 use std::collections::BTreeMap;
+use system::System;
+use system::notation::names::{self, UsedNames};
 
 /// A service keeps so many routes apart. More are likely to have an identifier in them.
 const MAX_ROUTES: usize = 30;

@@ -1,7 +1,7 @@
 //! The order of the calls of an operation, which metrics do not show: one after the other, if there is time for that.
 
 use super::moments::Moments;
-use crate::system::Step;
+use system::Step;
 
 /// The most calls that are written side by side.
 const MAX_BRANCHES: f64 = 32.0;

@@ -6,9 +6,9 @@
 use super::meaning::Description;
 use super::series::{Labels, extent};
 use super::store::{NAME, Raw, Store};
-use crate::notation::Words;
 use std::collections::BTreeMap;
 use std::rc::Rc;
+use system::notation::Words;
 
 /// The seconds that are taken to lie between two pages that do not say when they were taken.
 const APART: f64 = 60.0;

@@ -5,10 +5,10 @@ use super::families::Fact;
 use super::naming::Naming;
 use super::series::{ALWAYS, Series, extent, total};
 use super::store::{NAME, Recording};
-use crate::notation::{Words, digits, percent};
-use crate::system::machines::Kind;
-use crate::system::{Origin, Pool, Sourced, System};
 use std::collections::{BTreeMap, BTreeSet};
+use system::machines::Kind;
+use system::notation::{Words, digits, percent};
+use system::{Origin, Pool, Sourced, System};
 
 /// From this share of its periods on, a CPU limit shows in the durations.
 const THROTTLED: f64 = 0.05;

@@ -1,7 +1,7 @@
 //! A recorded rate as few steps, which keep its peaks and its number of requests.
 
 use super::series::Period;
-use crate::system::Rate;
+use system::Rate;
 
 /// The most steps of a profile.
 const MAX: usize = 100;

@@ -5,8 +5,8 @@ use super::labels::{EXPORTED, OF_PROBES, Shape};
 use super::meaning::{Description, Meaning, Metric, PARTS};
 use super::named::NamedMetric;
 use super::targets::OF_SCRAPE;
-use crate::notation::Words;
 use std::collections::{BTreeMap, BTreeSet};
+use system::notation::Words;
 
 /// A question in PromQL for one metric. Its answer has the name of the metric, so that an import can read it.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -3,9 +3,9 @@
 use super::families::{OF_CALLED_ROUTE, OF_CONTAINER, OF_ROUTE};
 use super::series::Labels;
 use super::store::NAME;
-use crate::notation::{Words, requests};
 use recordings::redact;
 use std::collections::BTreeMap;
+use system::notation::{Words, requests};
 
 /// Further labels whose hashes and numbers the platform has made. They join a series to its container.
 const OF_PLATFORM: Words = Words("uid instance node le quantile");

@@ -4,10 +4,10 @@
 const MAX_KINDS: usize = 64;
 
 /// What each request of each kind adds to a total.
-pub(super) struct Shares {
-    pub(super) each: Vec<f64>,
+pub struct Shares {
+    pub each: Vec<f64>,
     /// The standard error of each; infinite if it is only the guess.
-    pub(super) errors: Vec<f64>,
+    pub errors: Vec<f64>,
 }
 
 fn sum(values: &[f64]) -> f64 {
@@ -32,7 +32,7 @@ pub(super) fn scale(each: &mut [f64], kinds: &[&[f64]], total: f64) {
 /// Least squares without negative values, drawn towards the proportions of `guess` as far as the windows leave them open.
 /// The guess may be off by the share `doubt`.
 /// Only changes of the mix count: where all kinds rise together, slopes would also hold what is idle, or waiting.
-pub(super) fn divide(totals: &[f64], kinds: &[&[f64]], guess: &[f64], doubt: f64) -> Shares {
+pub fn divide(totals: &[f64], kinds: &[&[f64]], guess: &[f64], doubt: f64) -> Shares {
     let (mut guess, total, count) = (guess.to_vec(), sum(totals), kinds.len());
     scale(&mut guess, kinds, total);
     let all = Vec::from_iter(
@@ -94,38 +94,5 @@ pub(super) fn divide(totals: &[f64], kinds: &[&[f64]], guess: &[f64], doubt: f64
     Shares {
         each,
         errors: mixes.iter().map(error).collect(),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_changing_mix_shows_what_each_kind_adds() {
-        let mut random = fastrand::Rng::with_seed(1);
-        let mut counts = || Vec::from_iter((0..30).map(|_| f64::from(random.u32(80..120))));
-        let (a, b, c) = (counts(), counts(), counts());
-        let totals = Vec::from_iter((0..30).map(|at| 3.0 * a[at] + 0.5 * c[at]));
-        let each = divide(&totals, &[&a, &b, &c], &[1.0; 3], 1.0).each;
-        let errors = each
-            .iter()
-            .zip([3.0, 0.0, 0.5])
-            .map(|(found, right)| (found - right).abs());
-        assert!(errors.fold(0.0, f64::max) < 0.01, "{each:?}");
-    }
-
-    #[test]
-    fn kinds_that_rise_together_keep_the_guess() {
-        let a = Vec::from_iter((1..30).map(f64::from));
-        let twice = Vec::from_iter(a.iter().map(|count| 2.0 * count));
-        let totals = Vec::from_iter(a.iter().map(|count| 10.0 * count));
-        let found = divide(&totals, &[&a, &twice], &[1.0, 2.0], 1.0);
-        assert!(
-            (found.each[0] - 2.0).abs() < 1e-6 && (found.each[1] - 4.0).abs() < 1e-6,
-            "{:?}",
-            found.each
-        );
-        assert!(found.errors.iter().all(|error| *error > 100.0));
     }
 }

@@ -1,9 +1,9 @@
 //! One series: its labels, and what it has counted between any two times.
 
 use super::families::{OF_ERROR, OF_FAILURE, OF_GRPC_STATUS, OF_HTTP_STATUS};
-use crate::notation::{Words, median, status};
 use std::collections::BTreeMap;
 use std::rc::Rc;
+use system::notation::{Words, median, status};
 
 pub(super) type Labels = BTreeMap<String, String>;
 /// From when to when, in seconds.

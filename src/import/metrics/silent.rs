@@ -6,10 +6,10 @@ use super::labels;
 use super::operations::Operation;
 use super::series::seconds;
 use super::timeline::merged;
-use crate::notation::{Distribution, names};
-use crate::system::data::EndpointKind;
-use crate::system::{CpuShare, Endpoint, IDLE, Origin, Service, Sourced, Step, System};
 use std::collections::BTreeMap;
+use system::data::EndpointKind;
+use system::notation::{Distribution, names};
+use system::{CpuShare, Endpoint, IDLE, Origin, Service, Sourced, Step, System};
 
 /// The nanoseconds of a call of which nothing is known, and the most CPU time that one is taken to need.
 const UNKNOWN: f64 = 200e3;
@@ -75,7 +75,7 @@ impl Callees {
                 .keys()
                 .any(|(from, _)| *from == caller.name);
             let is_store =
-                |it: &Service| it.is_database() || crate::system::roles::store(&it.name).is_some();
+                |it: &Service| it.is_database() || system::roles::store(&it.name).is_some();
             for callee in named
                 .filter(is_silent)
                 .filter(|it| !counts || is_store(it) && !is_counted(it))

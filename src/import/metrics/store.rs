@@ -7,10 +7,10 @@ use super::redaction::Redaction;
 use super::series::{Form, LONGEST, Labels, Series};
 use super::tally::bound;
 use super::{guess, labels, members, targets};
-use crate::notation::status;
-use crate::system::{ABANDONED, Gap, GapKind, Note, System};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
+use system::notation::status;
+use system::{ABANDONED, Gap, GapKind, Note, System};
 
 /// The label with the name of the metric.
 pub(super) const NAME: &str = "__name__";

@@ -3,10 +3,10 @@
 
 use super::series::{LONGEST, Labels};
 use super::store::{NAME, Raw, Store};
-use crate::notation::{Words, median};
-use crate::system::ParseError;
 use ::table::{Row, Table, Unit, clock_changes};
 use std::collections::BTreeMap;
+use system::ParseError;
+use system::notation::{Words, median};
 
 /// The names of the column with the times.
 const TIMES: [&str; 5] = ["time", "timestamp", "date", "datetime", "_time"];

@@ -5,9 +5,9 @@ use super::families::{FAMILIES, OF_SERVICE, Part, Side};
 use super::meaning::Meaning;
 use super::series::{Period, Series, extent};
 use super::{labels, naming};
-use crate::notation::Words;
-use crate::system::{GapKind, System};
 use std::collections::{BTreeMap, BTreeSet};
+use system::notation::Words;
+use system::{GapKind, System};
 
 /// Labels that tell the scrapes of one target apart: jobs, replicas of Prometheus, and the kubelet's two pages.
 pub(super) const OF_SCRAPE: Words =

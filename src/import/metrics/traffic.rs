@@ -7,9 +7,9 @@ use super::naming::{self, Naming};
 use super::series::{ALWAYS, Period, Series, in_each, rate, total};
 use super::store::Recording;
 use super::tally::{Tally, bound};
-use crate::notation::{Words, names};
-use crate::system::{GapKind, System};
 use std::collections::{BTreeMap, BTreeSet};
+use system::notation::{Words, names};
+use system::{GapKind, System};
 
 /// Two metrics of the same requests differ by less than this share, as they are scraped at different times.
 pub(super) const SKEW: f64 = 0.1;

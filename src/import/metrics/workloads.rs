@@ -6,11 +6,9 @@ use super::profile;
 use super::series::{Form, Period, Series, in_each, seconds};
 use super::timeline::{merged, windows};
 use super::traffic::{self, Traffic};
-use crate::notation::names::{self, UsedNames};
-use crate::system::{
-    GapKind, LoadStep, Origin, Rate, Recorded, Sourced, StepRequests, System, Workload,
-};
 use std::collections::{BTreeMap, BTreeSet};
+use system::notation::names::{self, UsedNames};
+use system::{GapKind, LoadStep, Origin, Rate, Recorded, Sourced, StepRequests, System, Workload};
 
 /// Gives the rates that services have recorded to the workloads of other files.
 pub(super) fn add_rates(traffic: &Traffic<'_>, system: &mut System) {

@@ -63,19 +63,19 @@ pub enum GapKind {
 }
 
 impl Gap {
-    pub(crate) fn new(kind: GapKind, about: &str, text: impl AsRef<str>) -> Self {
+    pub fn new(kind: GapKind, about: &str, text: impl AsRef<str>) -> Self {
         let (about, text) = (shown(about), shown(text.as_ref()));
         Self { kind, about, text }
     }
 }
 
 impl System {
-    pub(crate) fn gap(&mut self, kind: GapKind, about: &str, text: impl AsRef<str>) {
+    pub fn gap(&mut self, kind: GapKind, about: &str, text: impl AsRef<str>) {
         self.account.gaps.push(Gap::new(kind, about, text));
     }
 
     /// Sorts the gaps, and makes a note of each.
-    pub(crate) fn note_gaps(&mut self) {
+    pub fn note_gaps(&mut self) {
         self.account.gaps.sort();
         self.account.gaps.dedup();
         for Gap { about, text, .. } in self.account.gaps.clone() {

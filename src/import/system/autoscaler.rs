@@ -3,42 +3,42 @@
 use crate::notation::FlowMap;
 
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Autoscaler {
-    pub(crate) min: u32,
-    pub(crate) max: u32,
+pub struct Autoscaler {
+    pub min: u32,
+    pub max: u32,
     /// The cores that it lets an instance use on average, as the model language writes them.
-    pub(crate) cpu: Option<String>,
-    pub(crate) backlogs: Vec<Backlog>,
+    pub cpu: Option<String>,
+    pub backlogs: Vec<Backlog>,
     /// If it stops all instances while its queues are empty.
-    pub(crate) zero: Option<Zero>,
+    pub zero: Option<Zero>,
     /// `behavior` as the model language writes it.
-    pub(crate) behavior: Option<String>,
+    pub behavior: Option<String>,
 }
 
 /// How an autoscaler scales to zero and back.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct Zero {
+pub struct Zero {
     /// Seconds between two looks at the queues.
-    pub(crate) interval_s: u32,
+    pub interval_s: u32,
     /// Seconds without a message until the last instance stops.
-    pub(crate) idle_s: u32,
+    pub idle_s: u32,
 }
 
 /// The number of messages in a queue for which an autoscaler adds an instance.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Backlog {
+pub struct Backlog {
     /// Its name or URL in the file; after `find_queues`, its name in the model.
-    pub(crate) queue: String,
-    pub(crate) per_instance: f64,
+    pub queue: String,
+    pub per_instance: f64,
     /// Whether messages at consumers are left out.
-    pub(crate) only_waiting: bool,
+    pub only_waiting: bool,
     /// File and line.
-    pub(crate) place: String,
+    pub place: String,
 }
 
 impl Autoscaler {
     /// The value of `autoscale`.
-    pub(crate) fn written(&self) -> FlowMap {
+    pub fn written(&self) -> FlowMap {
         let zero = self.zero.filter(|_| !self.backlogs.is_empty());
         let keys = FlowMap::new("min", zero.map_or(self.min, |_| 0)).with("max", self.max);
         let keys = if self.backlogs.is_empty() {

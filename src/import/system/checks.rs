@@ -4,24 +4,24 @@ use super::{Origin, Service, Sourced};
 use crate::notation::FlowMap;
 
 /// The path of gRPC's health checking protocol.
-pub(crate) const GRPC_HEALTH_PATH: &str = "/grpc.health.v1.Health/Check";
+pub const GRPC_HEALTH_PATH: &str = "/grpc.health.v1.Health/Check";
 
 /// The doubt about a proxy's check that sends no request.
-pub(crate) const ONLY_CONNECTS: &str = "a check that only connects has no counterpart: the model's check needs a response, \
+pub const ONLY_CONNECTS: &str = "a check that only connects has no counterpart: the model's check needs a response, \
                                         so a paused instance fails it";
 
 /// A check that sends a request.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct HttpCheck {
-    pub(crate) kind: CheckKind,
+pub struct HttpCheck {
+    pub kind: CheckKind,
     /// All but `endpoint`.
-    pub(crate) keys: FlowMap,
-    pub(crate) path: String,
+    pub keys: FlowMap,
+    pub path: String,
 }
 
 /// Who checks an instance, and to what end.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum CheckKind {
+pub enum CheckKind {
     Proxy,
     Readiness,
     Liveness,
@@ -29,7 +29,7 @@ pub(crate) enum CheckKind {
 
 impl CheckKind {
     /// The key of a service that has such a check.
-    pub(crate) fn key(self) -> &'static str {
+    pub fn key(self) -> &'static str {
         match self {
             Self::Proxy | Self::Readiness => "discovery",
             Self::Liveness => "liveness",
@@ -37,7 +37,7 @@ impl CheckKind {
     }
 
     /// The value of that key.
-    pub(crate) fn value(self, keys: &FlowMap) -> String {
+    pub fn value(self, keys: &FlowMap) -> String {
         match self {
             Self::Proxy => format!("{{health_check: {keys}}}"),
             Self::Readiness => format!("{{kubernetes: {{readiness: {keys}}}}}"),
@@ -48,7 +48,7 @@ impl CheckKind {
 
 impl Service {
     /// Sets a check, which sends a request if it has a path.
-    pub(crate) fn set_check(
+    pub fn set_check(
         &mut self,
         kind: CheckKind,
         keys: FlowMap,

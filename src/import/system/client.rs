@@ -5,22 +5,22 @@ use std::collections::BTreeSet;
 
 /// The clients with which a service calls others.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub(crate) struct Client {
+pub struct Client {
     /// Layers for the calls whose own settings lack them.
-    pub(crate) layers: Vec<(Calls, Slot, Sourced<String>)>,
+    pub layers: Vec<(Calls, Slot, Sourced<String>)>,
     /// What shows that it uses Apache HttpClient 5.
-    pub(crate) apache: Option<Origin>,
+    pub apache: Option<Origin>,
     /// The callees that Feign has settings for.
-    pub(crate) feign_clients: BTreeSet<String>,
+    pub feign_clients: BTreeSet<String>,
     /// Whether it calls other services with Feign; `None` if no file says so.
-    pub(crate) has_feign: Option<bool>,
+    pub has_feign: Option<bool>,
     /// The size and the longest wait of Feign's pool for each callee.
-    pub(crate) feign_pool: (Option<Sourced<u32>>, Option<String>),
+    pub feign_pool: (Option<Sourced<u32>>, Option<String>),
 }
 
 /// Some of the calls of a service.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Calls {
+pub enum Calls {
     /// Those that do not go to a data store.
     Requests,
     /// The same, unless they are known to write.
@@ -30,11 +30,11 @@ pub(crate) enum Calls {
 }
 
 impl Client {
-    pub(crate) fn traced_apache() -> Origin {
+    pub fn traced_apache() -> Origin {
         Origin::Default("Apache HttpClient 5, which the spans name".into())
     }
 
-    pub(crate) fn is_feign(&self, callee: &str) -> Option<bool> {
+    pub fn is_feign(&self, callee: &str) -> Option<bool> {
         (self.feign_clients.contains(callee).then_some(true)).or(self.has_feign)
     }
 }

@@ -12,28 +12,28 @@ const GENERAL: Words = Words(
 );
 
 #[derive(Clone, PartialEq, Debug, Default)]
-pub(crate) struct CodeNames {
+pub struct CodeNames {
     /// The user's answers: by `NAME` or `CALLER/NAME`, the service.
-    pub(crate) aliases: BTreeMap<String, String>,
+    pub aliases: BTreeMap<String, String>,
     /// Those of the aliases that a file has, and the matches that need more than the configuration.
-    pub(crate) settled: BTreeMap<String, String>,
+    pub settled: BTreeMap<String, String>,
     /// The settings whose callee is not known.
-    pub(crate) unmatched: Vec<Unmatched>,
+    pub unmatched: Vec<Unmatched>,
     /// By caller and name: the calls per second that metrics have counted under it.
-    pub(crate) rates: BTreeMap<(String, String), f64>,
+    pub rates: BTreeMap<(String, String), f64>,
 }
 
 /// Settings for the calls that have a name in code.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Unmatched {
-    pub(crate) name: String,
+pub struct Unmatched {
+    pub name: String,
     /// The file and the line.
-    pub(crate) location: String,
-    pub(crate) settings: CallSettings,
+    pub location: String,
+    pub settings: CallSettings,
 }
 
 /// The words of a name that may be those of a service, in lower case.
-pub(crate) fn telling_words(name: &str) -> Vec<String> {
+pub fn telling_words(name: &str) -> Vec<String> {
     let (mut spaced, mut before) = (String::new(), ' ');
     for letter in name.chars() {
         if before.is_lowercase() && letter.is_uppercase() {
@@ -49,7 +49,7 @@ pub(crate) fn telling_words(name: &str) -> Vec<String> {
 
 impl Service {
     /// Whether others send it requests, and not statements or messages.
-    pub(crate) fn takes_requests(&self) -> bool {
+    pub fn takes_requests(&self) -> bool {
         !self.is_store
             && self.role != roles::Role::Store
             && !self.is_broker
@@ -60,7 +60,7 @@ impl Service {
 
 impl System {
     /// The service that the user has given for a name in the code of `from`.
-    pub(crate) fn alias(&mut self, from: &str, name: &str) -> Option<String> {
+    pub fn alias(&mut self, from: &str, name: &str) -> Option<String> {
         let keys = [format!("{from}/{name}"), name.to_owned()];
         let names = &mut self.code_names;
         let (key, service) = keys
@@ -72,7 +72,7 @@ impl System {
 
     /// The only service whose name has the same telling words. Failing that, the only one with which it shares all the
     /// words of the shorter name. The known callees of `from` come first.
-    pub(crate) fn named_like(&self, from: &str, name: &str) -> Option<String> {
+    pub fn named_like(&self, from: &str, name: &str) -> Option<String> {
         let singular = |name: &str| {
             let words = telling_words(name);
             BTreeSet::from_iter(

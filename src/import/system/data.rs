@@ -2,18 +2,18 @@
 
 use super::{Origin, Service, Sourced, roles};
 use crate::notation::Words;
-pub(crate) use model::EndpointKind;
+pub use model::EndpointKind;
 
 impl Service {
     /// Notes that each of its instances has data of its own. The first evidence stays.
-    pub(crate) fn set_stateful(&mut self, origin: Origin) {
+    pub fn set_stateful(&mut self, origin: Origin) {
         self.stateful.take_if(|stated| !stated.value);
         self.stateful.get_or_insert(Sourced::new(true, origin));
     }
 
     /// Notes that its containers keep no files. That says nothing about a store, which may hold its data in memory, so a
     /// name or an image that suggests one leaves the question open.
-    pub(crate) fn set_stateless(&mut self, image: &str, origin: Origin) {
+    pub fn set_stateless(&mut self, image: &str, origin: Origin) {
         let program = image.rsplit('/').next().unwrap_or_default();
         let names = [&*self.name, program];
         let is_suspect = |name: &str| {

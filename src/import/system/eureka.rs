@@ -4,20 +4,20 @@ use super::{Origin, Sourced};
 
 /// An application that is a client or a server of Eureka.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Eureka {
-    pub(crate) origin: Origin,
-    pub(crate) registers: bool,
-    pub(crate) fetches: bool,
+pub struct Eureka {
+    pub origin: Origin,
+    pub registers: bool,
+    pub fetches: bool,
     /// Whether its own settings or its name suggest that it is a server.
-    pub(crate) seems_server: bool,
+    pub seems_server: bool,
     /// The services that its `service-url` names.
-    pub(crate) servers: Vec<String>,
+    pub servers: Vec<String>,
     /// The values that it states, by their keys in the model.
-    pub(crate) values: Vec<(&'static str, Sourced<String>)>,
+    pub values: Vec<(&'static str, Sourced<String>)>,
 }
 
 impl Eureka {
-    pub(crate) fn value(&self, key: &str) -> Option<&Sourced<String>> {
+    pub fn value(&self, key: &str) -> Option<&Sourced<String>> {
         let found = self.values.iter().find(|(own, _)| *own == key);
         found.map(|(_, value)| value)
     }
@@ -25,14 +25,14 @@ impl Eureka {
 
 /// Whose files have a setting of a service's discovery.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Party {
+pub enum Party {
     Instance,
     Caller,
     Server,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Unit {
+pub enum Unit {
     Seconds,
     Millis,
     /// With a unit, or else in milliseconds.
@@ -42,23 +42,23 @@ pub(crate) enum Unit {
 }
 
 #[derive(Debug)]
-pub(crate) struct Setting {
+pub struct Setting {
     /// Its key in the model, and its default as the model writes it.
-    pub(crate) key: &'static str,
-    pub(crate) default: &'static str,
-    pub(crate) party: Party,
-    pub(crate) property: &'static str,
-    pub(crate) unit: Unit,
+    pub key: &'static str,
+    pub default: &'static str,
+    pub party: Party,
+    pub property: &'static str,
+    pub unit: Unit,
 }
 
-pub(crate) const RENEWAL: &str = "lease_renewal_interval";
-pub(crate) const EXPIRATION: &str = "lease_expiration_duration";
+pub const RENEWAL: &str = "lease_renewal_interval";
+pub const EXPIRATION: &str = "lease_expiration_duration";
 const BALANCER_CACHE: &str = "loadbalancer_cache_ttl";
 const RESPONSE_CACHE: &str = "response_cache_update_interval";
 
 /// Those of Spring Cloud 2025.0.
 #[rustfmt::skip]
-pub(crate) const SETTINGS: [Setting; 9] = {
+pub const SETTINGS: [Setting; 9] = {
     use {Party::*, Unit::*};
     const fn setting(key: &'static str, default: &'static str, party: Party, property: &'static str, unit: Unit) -> Setting {
         Setting { key, default, party, property, unit }
@@ -78,12 +78,12 @@ pub(crate) const SETTINGS: [Setting; 9] = {
 
 impl Setting {
     /// Its path within a service of the model.
-    pub(crate) fn path(&self) -> String {
+    pub fn path(&self) -> String {
         format!("discovery.{}", self.key)
     }
 
     /// The property with a placeholder for its number, as in [`Site::text`](super::Site::text); `None` for a flag.
-    pub(crate) fn template(&self) -> Option<String> {
+    pub fn template(&self) -> Option<String> {
         let placeholder = match self.unit {
             Unit::Seconds => "{s}",
             Unit::Millis => "{}",
@@ -95,7 +95,7 @@ impl Setting {
     }
 
     /// The property of a cache whose `false` is the model's `0s`.
-    pub(crate) fn switch(&self) -> Option<&'static str> {
+    pub fn switch(&self) -> Option<&'static str> {
         match self.key {
             BALANCER_CACHE => Some("spring.cloud.loadbalancer.cache.enabled"),
             RESPONSE_CACHE => Some("eureka.server.use-read-only-response-cache"),

@@ -7,25 +7,25 @@ use KafkaValue::{Bytes, Count, Millis, PositiveMillis, Words};
 
 /// What one file or container says about one part.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct KafkaSettings {
-    pub(crate) part: KafkaPart,
+pub struct KafkaSettings {
+    pub part: KafkaPart,
     /// The service that has them; `None` if no file says it.
-    pub(crate) service: Option<String>,
+    pub service: Option<String>,
     /// Whether they show that the service has this part. Spring has defaults for consumers and producers alike.
-    pub(crate) is_stated: bool,
+    pub is_stated: bool,
     /// Its `group.id`, as the name of a service.
-    pub(crate) group: Option<String>,
+    pub group: Option<String>,
     /// The services in its `bootstrap.servers`.
-    pub(crate) brokers: Vec<String>,
+    pub brokers: Vec<String>,
     /// By their paths below a queue. Of several, the last counts.
-    pub(crate) values: Vec<(&'static str, Sourced<String>)>,
+    pub values: Vec<(&'static str, Sourced<String>)>,
     /// Their `service` is still to become the name of a queue.
-    pub(crate) sites: Vec<Site>,
+    pub sites: Vec<Site>,
 }
 
 /// Later ones override earlier ones.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(crate) enum KafkaPart {
+pub enum KafkaPart {
     Broker,
     Topic,
     Producer,
@@ -34,7 +34,7 @@ pub(crate) enum KafkaPart {
 
 /// How Kafka writes a value.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum KafkaValue {
+pub enum KafkaValue {
     Millis,
     PositiveMillis,
     /// With the range that a model allows.
@@ -44,11 +44,11 @@ pub(crate) enum KafkaValue {
     Words(&'static [(&'static str, &'static str)]),
 }
 
-pub(crate) const SESSION: &str = "sharing.exclusive.session";
-pub(crate) const HEARTBEAT: &str = "sharing.exclusive.heartbeat";
-pub(crate) const PROTOCOL: &str = "sharing.exclusive.rebalance.protocol";
-pub(crate) const STATIC: &str = "sharing.exclusive.rebalance.static";
-pub(crate) const INITIAL_DELAY: &str = "sharing.exclusive.rebalance.takes";
+pub const SESSION: &str = "sharing.exclusive.session";
+pub const HEARTBEAT: &str = "sharing.exclusive.heartbeat";
+pub const PROTOCOL: &str = "sharing.exclusive.rebalance.protocol";
+pub const STATIC: &str = "sharing.exclusive.rebalance.static";
+pub const INITIAL_DELAY: &str = "sharing.exclusive.rebalance.takes";
 
 const FLAG: KafkaValue = Words(&[("true", "true"), ("false", "false")]);
 const ASSIGNORS: KafkaValue = Words(&[
@@ -66,7 +66,7 @@ const ASSIGNORS: KafkaValue = Words(&[
 
 /// The keys of Kafka 4.3, each with its path below a queue.
 #[rustfmt::skip]
-pub(crate) const KAFKA_KEYS: &[(KafkaPart, &str, &str, KafkaValue)] = &[
+pub const KAFKA_KEYS: &[(KafkaPart, &str, &str, KafkaValue)] = &[
     (Consumer, "max.poll.records", "prefetch", Count(1, 1_000_000)),
     (Consumer, "max.poll.interval.ms", "ack_timeout", PositiveMillis),
     (Consumer, "session.timeout.ms", SESSION, PositiveMillis),
@@ -104,7 +104,7 @@ pub(crate) const KAFKA_KEYS: &[(KafkaPart, &str, &str, KafkaValue)] = &[
 ];
 
 impl KafkaPart {
-    pub(crate) fn name(self) -> &'static str {
+    pub fn name(self) -> &'static str {
         match self {
             Broker => "broker",
             Topic => "topic",
@@ -114,7 +114,7 @@ impl KafkaPart {
     }
 
     /// Whether its key for a path counts. With `group.protocol=consumer`, the broker sets sessions and heartbeats.
-    pub(crate) fn decides(self, path: &str, broker_assigns: bool) -> bool {
+    pub fn decides(self, path: &str, broker_assigns: bool) -> bool {
         !matches!(path, SESSION | HEARTBEAT) || broker_assigns == (self == Broker)
     }
 }

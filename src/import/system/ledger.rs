@@ -12,7 +12,7 @@ const MAX_LINES: usize = 6;
 
 /// How much it matters that something is left out; the most comes first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(crate) enum Weight {
+pub enum Weight {
     /// It is a timeout, a retry, a circuit breaker or a limit.
     FailureHandling,
     /// It is one of these in a file or a document that is left out as a whole.
@@ -28,7 +28,7 @@ pub(crate) enum Weight {
 type Keys = BTreeMap<String, BTreeSet<usize>>;
 
 #[derive(Clone, PartialEq, Debug, Default)]
-pub(crate) struct Ledger {
+pub struct Ledger {
     /// By weight and reason, and then by file.
     left_out: BTreeMap<(Weight, String), BTreeMap<String, Keys>>,
     /// By file: the lines whose values are accounted for.
@@ -37,7 +37,7 @@ pub(crate) struct Ledger {
 
 impl Ledger {
     /// Enters keys of a file with their lines. Without any, the entry is about the whole file.
-    pub(crate) fn enter(
+    pub fn enter(
         &mut self,
         weight: Weight,
         reason: &str,
@@ -54,7 +54,7 @@ impl Ledger {
         }
     }
 
-    pub(crate) fn settle(&mut self, file: &str, line: usize) {
+    pub fn settle(&mut self, file: &str, line: usize) {
         match self.settled.get_mut(file) {
             Some(lines) => lines.insert(line),
             None => self
@@ -66,7 +66,7 @@ impl Ledger {
     }
 
     /// Whether any of these lines is accounted for.
-    pub(crate) fn has_settled(&self, file: &str, lines: std::ops::Range<usize>) -> bool {
+    pub fn has_settled(&self, file: &str, lines: std::ops::Range<usize>) -> bool {
         self.settled
             .get(file)
             .is_some_and(|settled| settled.range(lines).next().is_some())
@@ -121,7 +121,7 @@ fn with_keys(reason: &str, keys: BTreeSet<&String>) -> String {
 
 impl System {
     /// Notes all keys in the ledger with their lines.
-    pub(crate) fn note_ledger(&mut self) {
+    pub fn note_ledger(&mut self) {
         let with_lines = |(key, lines): (&String, &BTreeSet<usize>)| {
             let shown = Vec::from_iter(lines.iter().take(MAX_LINES).map(usize::to_string));
             let more = if lines.len() > shown.len() {

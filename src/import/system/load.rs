@@ -5,43 +5,43 @@ use super::origin::{Origin, Sourced};
 use std::collections::BTreeMap;
 
 /// Why a limit that the spans of the first service show is no measurement.
-pub(crate) const CALLERS_LIMIT: &str =
+pub const CALLERS_LIMIT: &str =
     "never more at a time, but that may be the limit of its callers' connections";
 
 /// The cores that an instance is taken to use without requests: for timers, collecting garbage, and reporting.
-pub(crate) const IDLE: f64 = 0.01;
+pub const IDLE: f64 = 0.01;
 
 /// How busy a service was in the traces.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub(crate) struct Load {
+pub struct Load {
     /// For each request from outside: the seconds that requests were at the service, and those that were its own time.
-    pub(crate) serving: f64,
-    pub(crate) working: f64,
+    pub serving: f64,
+    pub working: f64,
     /// The requests that came to it for each one from outside.
-    pub(crate) requests: f64,
+    pub requests: f64,
     /// By callee: its calls for each request from outside.
-    pub(crate) calls: BTreeMap<String, f64>,
+    pub calls: BTreeMap<String, f64>,
 
     /// The nanoseconds that 99 % of the stretches of own time stay below.
-    pub(crate) long_work: f64,
+    pub long_work: f64,
     /// On so many cores, requests would have slowed each other down more, if all own time were CPU time.
-    pub(crate) too_few_cores: u32,
+    pub too_few_cores: u32,
     /// Whether much of its own time may be waiting for something that has a limit, and that the model lacks.
-    pub(crate) may_hide_limit: bool,
+    pub may_hide_limit: bool,
     /// Whether the service recorded spans itself.
-    pub(crate) has_spans: bool,
+    pub has_spans: bool,
     /// The most requests that one process had at a time.
-    pub(crate) peak: u32,
+    pub peak: u32,
     /// By store: the most connections that one process held.
-    pub(crate) connections: BTreeMap<String, u32>,
+    pub connections: BTreeMap<String, u32>,
     /// By the name of the pool that stands for each.
-    pub(crate) call_limits: BTreeMap<String, CallLimit>,
-    pub(crate) in_use: InUse,
+    pub call_limits: BTreeMap<String, CallLimit>,
+    pub in_use: InUse,
 }
 
 /// The most calls to a service that a process makes at a time.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum CallLimit {
+pub enum CallLimit {
     /// Requests have waited for each other's calls. A lock has the size 1.
     Shared(u32),
     /// Single requests have reached it, but too few have met to show whether each has its own.
@@ -50,7 +50,7 @@ pub(crate) enum CallLimit {
 
 impl CallLimit {
     /// The name of the pool that stands for it.
-    pub(crate) fn pool(self, callee: &str) -> String {
+    pub fn pool(self, callee: &str) -> String {
         match self {
             Self::Shared(1) => format!("{callee}-lock"),
             _ => Self::pool_of_calls(callee),
@@ -58,14 +58,14 @@ impl CallLimit {
     }
 
     /// That name for a limit which is no lock.
-    pub(crate) fn pool_of_calls(callee: &str) -> String {
+    pub fn pool_of_calls(callee: &str) -> String {
         format!("{callee}-calls")
     }
 }
 
 /// How much of a service's own time needs a core.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) enum CpuShare {
+pub enum CpuShare {
     /// The traces may make a share likely, and refute those above `high`.
     Unknown { likely: Option<f64>, high: f64 },
     /// The traces do not show it. The stretch of a shared machine was taken out of their times with this one.
@@ -93,7 +93,7 @@ impl Default for CpuShare {
 
 impl CpuShare {
     /// The share that the user has given.
-    pub(crate) fn declared(&self) -> Option<f64> {
+    pub fn declared(&self) -> Option<f64> {
         match self {
             Self::Shared(share) if share.origin.is_declared() => Some(share.value),
             _ => None,
@@ -101,7 +101,7 @@ impl CpuShare {
     }
 
     /// The share, or its guess. A handler mostly computes between its calls; a store also waits for disks and locks.
-    pub(crate) fn likely(&self, is_store: bool) -> f64 {
+    pub fn likely(&self, is_store: bool) -> f64 {
         match self {
             Self::Unknown { likely, high } => likely
                 .unwrap_or(if is_store { 0.5 } else { 1.0 })

@@ -13,13 +13,13 @@ pub struct LoadSteps {
 
 /// When the requests in traces came.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub(crate) struct TracedArrivals {
+pub struct TracedArrivals {
     /// For each of `System::measured`: the second of each request, and whether it succeeded. Empty if a sampler has
     /// preferred some.
-    pub(crate) starts: Vec<Vec<(f64, bool)>>,
-    pub(crate) seconds: f64,
+    pub starts: Vec<Vec<(f64, bool)>>,
+    pub seconds: f64,
     /// The share of all requests that the traces have.
-    pub(crate) share: f64,
+    pub share: f64,
 }
 
 /// A time of steady load, and how the system answered.
@@ -82,7 +82,7 @@ pub struct StepRequests {
 impl Pace {
     /// That of so many users, who have sent `count` requests in this time and `waited_ms` for them in all. The rest of
     /// their time is pauses. Open without users, or if they are too few to have waited so long.
-    pub(crate) fn of_users(users: f64, seconds: f64, count: f64, waited_ms: f64) -> Self {
+    pub fn of_users(users: f64, seconds: f64, count: f64, waited_ms: f64) -> Self {
         let all_ms = 1e3 * users * seconds;
         if users < 0.5 || waited_ms > 1.2 * all_ms {
             return Self::Open;
@@ -106,7 +106,7 @@ const MIN_SECONDS: f64 = 5.0;
 
 impl System {
     /// The successful requests per second from outside that traces or metrics have counted. There may have been more.
-    pub(crate) fn recorded_throughput(&mut self) -> f64 {
+    pub fn recorded_throughput(&mut self) -> f64 {
         if !self.measured.is_empty() && self.traced.seconds >= MIN_SECONDS {
             let succeeded = self.measured.iter().map(|it| it.requests - it.failed);
             return succeeded.sum::<usize>() as f64 / self.traced.seconds;

@@ -8,32 +8,32 @@ const UNKNOWN: &str = "machines";
 
 /// A machine, a set of its cores, or several machines that are alike.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Machine {
+pub struct Machine {
     /// As the files and the spans call it.
-    pub(crate) name: String,
-    pub(crate) kind: Kind,
-    pub(crate) nodes: u32,
+    pub name: String,
+    pub kind: Kind,
+    pub nodes: u32,
     /// As stated, or as requests slow each other down.
-    pub(crate) cores: Option<Sourced<f64>>,
+    pub cores: Option<Sourced<f64>>,
     /// As the model language writes it.
-    pub(crate) memory: Option<String>,
+    pub memory: Option<String>,
     /// The most pods that a node takes.
-    pub(crate) max_pods: Option<Sourced<u32>>,
+    pub max_pods: Option<Sourced<u32>>,
     /// What the pods that are left out take of all its nodes together.
-    pub(crate) reserved: Room,
+    pub reserved: Room,
 }
 
 /// What pods take of nodes.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
-pub(crate) struct Room {
-    pub(crate) cores: f64,
-    pub(crate) bytes: f64,
-    pub(crate) pods: f64,
+pub struct Room {
+    pub cores: f64,
+    pub bytes: f64,
+    pub pods: f64,
 }
 
 impl Room {
     /// Adds so many times another one.
-    pub(crate) fn add(&mut self, times: f64, other: Self) {
+    pub fn add(&mut self, times: f64, other: Self) {
         self.cores += times * other.cores;
         self.bytes += times * other.bytes;
         self.pods += times * other.pods;
@@ -41,7 +41,7 @@ impl Room {
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(crate) enum Kind {
+pub enum Kind {
     /// It runs all that is put on it, whatever that requests.
     Host,
     /// A node of Kubernetes, with the zone that its labels name.
@@ -52,45 +52,45 @@ pub(crate) enum Kind {
 
 /// Where a service runs, and what it asks for there.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub(crate) struct Placement {
+pub struct Placement {
     /// The names of its machines.
-    pub(crate) machines: Option<Sourced<Vec<String>>>,
+    pub machines: Option<Sourced<Vec<String>>>,
     /// Whether nothing shows that it shares the host of the others.
-    pub(crate) may_be_elsewhere: bool,
+    pub may_be_elsewhere: bool,
     /// Whether Kubernetes may put it on any node.
-    pub(crate) is_scheduled: bool,
+    pub is_scheduled: bool,
     /// The cores that each instance requests, and its memory as the model language writes it.
-    pub(crate) cpu: Option<Sourced<f64>>,
-    pub(crate) memory: Option<Sourced<String>>,
+    pub cpu: Option<Sourced<f64>>,
+    pub memory: Option<Sourced<String>>,
     /// The cores of the smallest machine that it is on, as the model assumes them once it is complete.
-    pub(crate) cores: Option<f64>,
+    pub cores: Option<f64>,
 }
 
 /// A zone of the model, with its keys in YAML.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Zone {
-    pub(crate) name: String,
-    pub(crate) keys: Vec<(&'static str, Sourced<String>)>,
+pub struct Zone {
+    pub name: String,
+    pub keys: Vec<(&'static str, Sourced<String>)>,
 }
 
 impl Machine {
-    pub(crate) fn is_node(&self) -> bool {
+    pub fn is_node(&self) -> bool {
         matches!(self.kind, Kind::Node(_))
     }
 }
 
 impl Placement {
     /// Those of its machines.
-    pub(crate) fn names(&self) -> &[String] {
+    pub fn names(&self) -> &[String] {
         self.machines.as_ref().map_or(&[], |known| &known.value)
     }
 
-    pub(crate) fn is_on(&self, machine: &str) -> bool {
+    pub fn is_on(&self, machine: &str) -> bool {
         self.names().iter().any(|name| name == machine)
     }
 
     /// Adds a machine to those that it runs on.
-    pub(crate) fn add(&mut self, machine: &str, origin: Origin) {
+    pub fn add(&mut self, machine: &str, origin: Origin) {
         if !self.is_on(machine) {
             let known = self
                 .machines
@@ -102,7 +102,7 @@ impl Placement {
 
 impl System {
     /// The machine with this name, which is created if necessary.
-    pub(crate) fn machine(&mut self, name: &str, kind: Kind) -> &mut Machine {
+    pub fn machine(&mut self, name: &str, kind: Kind) -> &mut Machine {
         let at = self.machines.iter().position(|known| known.name == name);
         match at {
             Some(at) => &mut self.machines[at],
@@ -118,13 +118,13 @@ impl System {
         }
     }
 
-    pub(crate) fn services_on(&mut self, machine: &str) -> impl Iterator<Item = &mut Service> {
+    pub fn services_on(&mut self, machine: &str) -> impl Iterator<Item = &mut Service> {
         let all = self.services.iter_mut();
         all.filter(move |service| service.placement.is_on(machine))
     }
 
     /// Puts all services but third parties on machines of which nothing is known.
-    pub(crate) fn place_anywhere(&mut self) {
+    pub fn place_anywhere(&mut self) {
         self.machine(UNKNOWN, Kind::Unknown);
         for service in self.services.iter_mut().filter(|one| !one.is_third_party) {
             service
@@ -134,7 +134,7 @@ impl System {
     }
 
     /// Notes that a pod of a service runs on this node.
-    pub(crate) fn place_pod(&mut self, service: &str, pod: &str, node: &str, origin: Origin) {
+    pub fn place_pod(&mut self, service: &str, pod: &str, node: &str, origin: Origin) {
         self.machine(node, Kind::Node(None));
         self.pods.insert(pod.to_owned(), node.to_owned());
         self.service(service).placement.add(node, origin);

@@ -7,7 +7,7 @@ use std::borrow::Borrow;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The doubt about requests with a status that says that their callers had given up.
-pub(crate) const ABANDONED: &str = "these requests count as failures, but their callers had given up: if that was a \
+pub const ABANDONED: &str = "these requests count as failures, but their callers had given up: if that was a \
                                     timeout, add it to the callers, and remove the step `fail`";
 
 /// Something that is missing in the model, or differs from the files.
@@ -41,9 +41,9 @@ pub struct Unreadable {
 
 /// Why a file cannot be read, and the line; 0 for the whole file.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(crate) struct ParseError {
-    pub(crate) line: usize,
-    pub(crate) message: String,
+pub struct ParseError {
+    pub line: usize,
+    pub message: String,
 }
 
 impl From<std::io::Error> for ParseError {
@@ -53,12 +53,12 @@ impl From<std::io::Error> for ParseError {
 }
 
 impl ParseError {
-    pub(crate) fn at(line: usize, why: impl ToString) -> Self {
+    pub fn at(line: usize, why: impl ToString) -> Self {
         let message = why.to_string();
         Self { line, message }
     }
 
-    pub(crate) fn of_file(why: impl ToString) -> Self {
+    pub fn of_file(why: impl ToString) -> Self {
         Self::at(0, why)
     }
 }
@@ -71,7 +71,7 @@ impl From<table::Error> for ParseError {
 
 impl Unreadable {
     /// Of a whole file, or of an option.
-    pub(crate) fn of(name: &str, message: String) -> Self {
+    pub fn of(name: &str, message: String) -> Self {
         Self {
             name: name.to_owned(),
             line: 0,
@@ -92,7 +92,7 @@ impl std::fmt::Display for Unreadable {
 impl std::error::Error for Unreadable {}
 
 /// A sentence as users get it: one line, without the secrets in what it quotes. The names of these files stay whole.
-pub(crate) fn said(text: &str, files: &BTreeSet<String>) -> String {
+pub fn said(text: &str, files: &BTreeSet<String>) -> String {
     /// Words of our own that look like a query, or stand where a secret could.
     const OWN: [&str; 2] = ["/config_dump?include_eds", "SERVICE"];
     let is_kept = |word: &str| {
@@ -104,17 +104,17 @@ pub(crate) fn said(text: &str, files: &BTreeSet<String>) -> String {
 
 impl System {
     /// [`said`], with the files of this import.
-    pub(crate) fn said(&self, text: &str) -> String {
+    pub fn said(&self, text: &str) -> String {
         said(text, &self.files)
     }
 
     /// The notes, with equal ones about several places joined.
-    pub(crate) fn joined_notes(&self) -> Vec<Note> {
+    pub fn joined_notes(&self) -> Vec<Note> {
         self.joined(&self.notes)
     }
 
     /// The doubts, with those about failure handling first.
-    pub(crate) fn joined_doubts(&self) -> Vec<Note> {
+    pub fn joined_doubts(&self) -> Vec<Note> {
         let all = [
             self.ledger.doubts(Weight::FailureHandling),
             self.ledger.doubts(Weight::FailureHandlingElsewhere),
@@ -161,19 +161,19 @@ impl System {
     }
 
     /// Adds one note about all of these names, if there are any.
-    pub(crate) fn note_list(&mut self, names: &[impl Borrow<str>], text: impl Into<String>) {
+    pub fn note_list(&mut self, names: &[impl Borrow<str>], text: impl Into<String>) {
         if !names.is_empty() {
             self.note(names.join(", "), text);
         }
     }
 
     /// Adds a note about something that the model lacks although it can change the results. It becomes a doubt, too.
-    pub(crate) fn doubt(&mut self, about: impl Into<String>, text: impl Into<String>) {
+    pub fn doubt(&mut self, about: impl Into<String>, text: impl Into<String>) {
         self.note(about, text);
         self.doubts.extend(self.notes.last().cloned());
     }
 
-    pub(crate) fn ask(&mut self, text: &str, how: &str) {
+    pub fn ask(&mut self, text: &str, how: &str) {
         let (text, how) = (self.said(text), self.said(how));
         self.open
             .push(format!("{}{text} {how}", model::OPEN_QUESTION));
@@ -181,13 +181,13 @@ impl System {
     }
 
     /// Asks before all that was asked so far.
-    pub(crate) fn ask_first(&mut self, text: &str, how: &str) {
+    pub fn ask_first(&mut self, text: &str, how: &str) {
         self.ask(text, how);
         self.open.rotate_right(1);
         self.questions.rotate_right(1);
     }
 
-    pub(crate) fn note(&mut self, about: impl Into<String>, text: impl Into<String>) {
+    pub fn note(&mut self, about: impl Into<String>, text: impl Into<String>) {
         self.notes.push(Note {
             about: about.into(),
             text: text.into(),

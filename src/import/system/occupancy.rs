@@ -4,20 +4,20 @@ use super::{Service, Sourced, System};
 
 /// Means over the recording, of all instances together.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub(crate) struct InUse {
+pub struct InUse {
     /// The requests per second that it served.
-    pub(crate) rate: f64,
+    pub rate: f64,
     /// By Little's law, from the times for which they were held.
-    pub(crate) connections: Option<Sourced<f64>>,
+    pub connections: Option<Sourced<f64>>,
     /// The pool that those belong to, once it is known.
-    pub(crate) pool: Option<String>,
-    pub(crate) requests: Option<f64>,
-    pub(crate) cores: Option<f64>,
+    pub pool: Option<String>,
+    pub requests: Option<f64>,
+    pub cores: Option<f64>,
 }
 
 impl InUse {
     /// The nanoseconds for which a request holds connections.
-    pub(crate) fn held(&self) -> Option<f64> {
+    pub fn held(&self) -> Option<f64> {
         Some(1e9 * self.connections.as_ref()?.value / self.rate)
     }
 }
@@ -47,7 +47,7 @@ pub enum UsedResource {
 }
 
 impl System {
-    pub(crate) fn recorded_use(&self) -> Vec<RecordedUse> {
+    pub fn recorded_use(&self) -> Vec<RecordedUse> {
         let of = |service: &Service| {
             let used = &service.load.in_use;
             let connections = used.pool.clone().zip(used.connections.as_ref());

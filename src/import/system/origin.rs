@@ -2,7 +2,7 @@
 
 /// The origin of a value, which becomes a comment behind it in the model.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(crate) enum Origin {
+pub enum Origin {
     /// Measured in this many requests or calls.
     Measured(usize),
     /// Derived from the times of this many calls, some of which a CPU limit throttled.
@@ -20,20 +20,20 @@ pub(crate) enum Origin {
 }
 
 impl Origin {
-    pub(crate) fn assumed(why: &str) -> Self {
+    pub fn assumed(why: &str) -> Self {
         Self::Assumed(why.into())
     }
 
-    pub(crate) fn is_assumed(&self) -> bool {
+    pub fn is_assumed(&self) -> bool {
         matches!(self, Self::Assumed(_))
     }
 
-    pub(crate) fn is_declared(&self) -> bool {
+    pub fn is_declared(&self) -> bool {
         matches!(self, Self::Declared(_))
     }
 
     /// As the comment behind the value.
-    pub(crate) fn comment(&self) -> String {
+    pub fn comment(&self) -> String {
         match self {
             Self::Measured(1) => "measured: 1 request".into(),
             Self::Measured(requests) => format!("measured: {requests} requests"),
@@ -49,21 +49,21 @@ impl Origin {
 
 /// A value and its origin.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Sourced<T> {
-    pub(crate) value: T,
-    pub(crate) origin: Origin,
+pub struct Sourced<T> {
+    pub value: T,
+    pub origin: Origin,
 }
 
 impl<T> Sourced<T> {
-    pub(crate) fn new(value: T, origin: Origin) -> Self {
+    pub fn new(value: T, origin: Origin) -> Self {
         Self { value, origin }
     }
 
-    pub(crate) fn assumed(value: T, why: &str) -> Self {
+    pub fn assumed(value: T, why: &str) -> Self {
         Self::new(value, Origin::assumed(why))
     }
 
-    pub(crate) fn recorded(value: T, what: &str) -> Self {
+    pub fn recorded(value: T, what: &str) -> Self {
         Self::new(value, Origin::Recorded(what.into()))
     }
 }

@@ -61,14 +61,14 @@ const REGISTRIES: Words =
     Words("zookeeper consul nacos-server seata-server etcd jhipster-registry");
 
 /// What a model lacks if a system has this software, for which there is no reader.
-pub(crate) const NACOS_DISCOVERY: &str = "discovery through Nacos is not modelled: callers can keep a stopped instance for \
+pub const NACOS_DISCOVERY: &str = "discovery through Nacos is not modelled: callers can keep a stopped instance for \
     35 s, so real rollouts lose more requests. docs/presets.md has the keys that imitate it";
-pub(crate) const ROCKETMQ: &str = "RocketMQ is not modelled: it retries a failed message only after 10 s or more, and a \
+pub const ROCKETMQ: &str = "RocketMQ is not modelled: it retries a failed message only after 10 s or more, and a \
     consumer has 20 threads, so real delays are longer";
 
 /// What a container is for.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub(crate) enum Role {
+pub enum Role {
     #[default]
     Application,
     Store,
@@ -88,7 +88,7 @@ pub(crate) enum Role {
 
 impl Role {
     /// The role of what keeps running with this name and image, either of which may be empty.
-    pub(crate) fn of(name: &str, image: &str) -> Self {
+    pub fn of(name: &str, image: &str) -> Self {
         const CONSOLES: Words = Words("ui gui console dashboard admin manager exporter cli");
         let is_among = |text: &str, words: Words| {
             let text = text.to_ascii_lowercase().replace(['_', '.', '/'], "-");
@@ -125,7 +125,7 @@ impl Role {
         }
     }
 
-    pub(crate) fn is_service(self) -> bool {
+    pub fn is_service(self) -> bool {
         !matches!(
             self,
             Self::Tool | Self::LoadGenerator | Self::Job | Self::Spare
@@ -135,16 +135,16 @@ impl Role {
 
 impl Service {
     /// Whether it runs the system's own code.
-    pub(crate) fn is_application(&self) -> bool {
+    pub fn is_application(&self) -> bool {
         self.role == Role::Application && self.takes_requests() && !is_called_at_startup(&self.name)
     }
 
-    pub(crate) fn is_registry(&self) -> bool {
+    pub fn is_registry(&self) -> bool {
         self.role == Role::Registry || is_discovery(&self.name, "", "")
     }
 
     /// Whether it answers requests without calling others.
-    pub(crate) fn is_passive(&self) -> bool {
+    pub fn is_passive(&self) -> bool {
         self.is_broker || self.role == Role::Store || self.is_registry()
     }
 }
@@ -156,12 +156,12 @@ fn without_tag(image: &str) -> &str {
 }
 
 /// The name of an image without its registry, its owner and its tag.
-pub(crate) fn program(image: &str) -> &str {
+pub fn program(image: &str) -> &str {
     without_tag(image).rsplit('/').next().unwrap_or_default()
 }
 
 /// Whether a name is that of a service that passes the requests of users on. A payment gateway does not.
-pub(crate) fn is_gateway(name: &str) -> bool {
+pub fn is_gateway(name: &str) -> bool {
     const WORDS: Words =
         Words("gw bff edge proxy ingress nginx envoy traefik haproxy kong caddy zuul");
     let name = name.to_ascii_lowercase();
@@ -170,7 +170,7 @@ pub(crate) fn is_gateway(name: &str) -> bool {
 }
 
 /// Whether a name is that of a gateway or a user interface.
-pub(crate) fn is_front(name: &str) -> bool {
+pub fn is_front(name: &str) -> bool {
     const WORDS: Words = Words(
         "front frontend storefront web webapp webui webmvc webspa website ui spa portal client",
     );
@@ -178,7 +178,7 @@ pub(crate) fn is_front(name: &str) -> bool {
 }
 
 /// The store or broker at an address, by its scheme, its port or the name of its setting. `sql` is any SQL database.
-pub(crate) fn software_at(key: &str, address: &str, port: &str) -> Option<&'static str> {
+pub fn software_at(key: &str, address: &str, port: &str) -> Option<&'static str> {
     const SIGNS: [(&str, Words, &str); 8] = [
         ("postgres", Words("postgres"), "5432"),
         ("mysql", Words("mysql mariadb"), "3306"),
@@ -203,14 +203,14 @@ pub(crate) fn software_at(key: &str, address: &str, port: &str) -> Option<&'stat
 }
 
 /// Whether a container runs what [`software_at`] has found.
-pub(crate) fn runs(name: &str, image: &str, software: &str) -> bool {
+pub fn runs(name: &str, image: &str, software: &str) -> bool {
     let text = if image.is_empty() { name } else { image };
     let mut kinds = store(text).into_iter().flatten().chain([&text]);
     matches!(Role::of(name, image), Role::Store | Role::Broker)
         && kinds.any(|kind| kind.contains(software))
 }
 
-pub(crate) fn is_monitoring(name: &str, image: Option<&str>) -> bool {
+pub fn is_monitoring(name: &str, image: Option<&str>) -> bool {
     // The makers of these tools also publish applications to try them on.
     const SAMPLES: Words = Words("demo example hotrod quickpizza");
     let is_tool = |text: &str| {
@@ -229,7 +229,7 @@ pub(crate) fn is_monitoring(name: &str, image: Option<&str>) -> bool {
     is_tool(name) || image.map(without_tag).is_some_and(is_tool)
 }
 
-pub(crate) fn is_load_generator(name: &str) -> bool {
+pub fn is_load_generator(name: &str) -> bool {
     const NAMES: Words = Words("traffic-gen load-gen load-test user-simulator");
     const WORDS: Words =
         Words("loadtest loadgenerator loadgen locust k6 jmeter gatling artillery fortio vegeta");
@@ -238,7 +238,7 @@ pub(crate) fn is_load_generator(name: &str) -> bool {
 }
 
 /// Whether a container with this name prepares others, and ends: no requests come to it.
-pub(crate) fn runs_once(name: &str, image: &str) -> bool {
+pub fn runs_once(name: &str, image: &str) -> bool {
     const CLIENTS: Words =
         Words("flyway liquibase migrate mc curl mssql-tools aws-cli wait-for-dependencies");
     const WORDS: Words = Words(
@@ -253,7 +253,7 @@ fn has_word(name: &str, words: Words) -> bool {
 }
 
 /// Adds what the image of a service says about its role. `place` is the file and line of the image.
-pub(crate) fn add_role(service: &str, image: &str, place: &str, system: &mut System) {
+pub fn add_role(service: &str, image: &str, place: &str, system: &mut System) {
     // A project may keep all its images under one name, and tell them apart by the tag.
     let name = image.rsplit('/').next().unwrap_or_default();
     let (name, tag) = name.split_once(':').unwrap_or((name, ""));
@@ -296,7 +296,7 @@ fn is_store_server(image: &str) -> bool {
 }
 
 /// Whether a variable with this name tells where traces, metrics or logs go.
-pub(crate) fn is_for_monitoring(variable: &str) -> bool {
+pub fn is_for_monitoring(variable: &str) -> bool {
     const STARTS: Words = Words("OTEL_ JAEGER_ ZIPKIN_ SENTRY_ DD_");
     const WORDS: Words = Words("healthcheck serilog otlp zipkin jaeger tracing telemetry logstash");
     STARTS.begin(variable) || WORDS.occur_in(&variable.to_ascii_lowercase())
@@ -304,12 +304,12 @@ pub(crate) fn is_for_monitoring(variable: &str) -> bool {
 
 /// Whether others are likely to ask this service when they start, and not for each request: a registry of services, or
 /// a server of settings.
-pub(crate) fn is_called_at_startup(name: &str) -> bool {
+pub fn is_called_at_startup(name: &str) -> bool {
     name == "registry" || is_discovery(name, "", "")
 }
 
 /// The same if a setting with this key and value has its address. There are registries of images, schemas and much else.
-pub(crate) fn is_discovery(name: &str, key: &str, value: &str) -> bool {
+pub fn is_discovery(name: &str, key: &str, value: &str) -> bool {
     const WORDS: Words = Words("consul nacos zookeeper");
     const PAIRS: Words = Words(
         "eureka configserver configservice cloudconfig discoveryserver discoveryservice servicediscovery serviceregistry \
@@ -327,12 +327,12 @@ pub(crate) fn is_discovery(name: &str, key: &str, value: &str) -> bool {
 }
 
 /// Whether an image or a name is that of a data store or a broker, whose ports are not for users.
-pub(crate) fn is_backing_service(image: &str) -> bool {
+pub fn is_backing_service(image: &str) -> bool {
     store(image).is_some() || BROKERS.occur_in(image) || image.contains("zookeeper")
 }
 
 /// The names that traces give to a data store with this image (`db.system.name`, and the older `db.system`).
-pub(crate) fn store(image: &str) -> Option<&'static [&'static str]> {
+pub fn store(image: &str) -> Option<&'static [&'static str]> {
     let found = STORES.iter().find(|(program, _)| image.contains(program));
     found.map(|(_, names)| *names)
 }

@@ -7,7 +7,7 @@ use regex_lite::Regex;
 
 /// The paths of requests, as the service behind the proxy gets them.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(crate) enum Paths {
+pub enum Paths {
     Exact(String),
     Prefix(String),
     /// A regular expression that matches some part of the path.
@@ -15,11 +15,11 @@ pub(crate) enum Paths {
 }
 
 impl Paths {
-    pub(crate) fn all() -> Self {
+    pub fn all() -> Self {
         Self::Prefix("/".into())
     }
 
-    pub(crate) fn text(&self) -> &str {
+    pub fn text(&self) -> &str {
         let (Self::Exact(text) | Self::Prefix(text) | Self::Pattern(text)) = self;
         text
     }
@@ -34,24 +34,24 @@ impl Paths {
 }
 
 /// How the paths begin that fit a template such as `/items/{id}` or `/items/**`.
-pub(crate) fn prefix_of(template: &str) -> String {
+pub fn prefix_of(template: &str) -> String {
     let start = template.trim().split(['*', '{', '?']).next();
     format!("/{}", start.unwrap_or_default().trim_matches('/'))
 }
 
 /// How a proxy passes some requests on.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Route {
-    pub(crate) paths: Paths,
-    pub(crate) settings: CallSettings,
+pub struct Route {
+    pub paths: Paths,
+    pub settings: CallSettings,
     /// The retry layer of requests that must not be sent twice, where it differs.
-    pub(crate) retry_of_writes: Option<Sourced<String>>,
+    pub retry_of_writes: Option<Sourced<String>>,
     /// The `outlier_ejection` of a service that gets only such requests, where it differs.
-    pub(crate) ejection_of_writes: Option<Sourced<String>>,
+    pub ejection_of_writes: Option<Sourced<String>>,
 }
 
 impl Route {
-    pub(crate) fn new(paths: Paths, settings: CallSettings) -> Self {
+    pub fn new(paths: Paths, settings: CallSettings) -> Self {
         Self {
             paths,
             settings,
@@ -61,7 +61,7 @@ impl Route {
     }
 
     /// Whether both treat requests alike.
-    pub(crate) fn is_like(&self, other: &Self) -> bool {
+    pub fn is_like(&self, other: &Self) -> bool {
         let layers = |route: &Self| -> Vec<String> {
             let layers = route.settings.layers.iter();
             layers.map(|(_, layer)| layer.value.clone()).collect()
@@ -70,7 +70,7 @@ impl Route {
     }
 
     /// The settings for an endpoint that was traced with this method and path.
-    pub(crate) fn settings_for(&self, endpoint: &str, traced: Option<&str>) -> CallSettings {
+    pub fn settings_for(&self, endpoint: &str, traced: Option<&str>) -> CallSettings {
         let mut settings = self.settings.clone();
         settings.endpoint = Some(endpoint.to_owned());
         if let Some(retry) = &self.retry_of_writes
@@ -84,7 +84,7 @@ impl Route {
 }
 
 /// Whether a proxy takes care not to send a request with this method and path twice.
-pub(crate) fn is_write(traced: Option<&str>) -> bool {
+pub fn is_write(traced: Option<&str>) -> bool {
     let method = traced.and_then(|traced| traced.split(' ').next());
     let method = method.unwrap_or_default().to_ascii_uppercase();
     matches!(&*method, "POST" | "PATCH" | "LOCK")
@@ -92,15 +92,15 @@ pub(crate) fn is_write(traced: Option<&str>) -> bool {
 
 /// Each request of a caller goes to one of several services.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Split {
+pub struct Split {
     /// `None` for the users.
-    pub(crate) from: Option<String>,
+    pub from: Option<String>,
     /// The services with their weights.
-    pub(crate) shares: Vec<(String, u32)>,
+    pub shares: Vec<(String, u32)>,
 }
 
 impl Split {
-    pub(crate) fn weight(&self, service: &str) -> Option<u32> {
+    pub fn weight(&self, service: &str) -> Option<u32> {
         let found = self.shares.iter().find(|(to, _)| to == service);
         found.map(|(_, weight)| *weight)
     }
@@ -113,7 +113,7 @@ pub fn path_template(traced: &str) -> &str {
 }
 
 /// A path of a traced request, such as `/items/1` of `GET /items/{id}`.
-pub(crate) fn path_of(traced: &str) -> String {
+pub fn path_of(traced: &str) -> String {
     let is_variable = |part: &str| part.starts_with(['{', '<', ':', '*']);
     let parts = path_template(traced).trim_start_matches('/').split('/');
     let parts = parts.map(|part| if is_variable(part) { "1" } else { part });
@@ -121,7 +121,7 @@ pub(crate) fn path_of(traced: &str) -> String {
 }
 
 /// The first of the routes that takes a traced request.
-pub(crate) fn taking<'a>(routes: &[&'a Route], traced: &str) -> Option<&'a Route> {
+pub fn taking<'a>(routes: &[&'a Route], traced: &str) -> Option<&'a Route> {
     let path = path_of(traced);
     routes
         .iter()
@@ -130,7 +130,7 @@ pub(crate) fn taking<'a>(routes: &[&'a Route], traced: &str) -> Option<&'a Route
 }
 
 /// The route that takes the most paths.
-pub(crate) fn widest<'a>(routes: &[&'a Route]) -> Option<&'a Route> {
+pub fn widest<'a>(routes: &[&'a Route]) -> Option<&'a Route> {
     let narrowness = |route: &&Route| match &route.paths {
         Paths::Prefix(prefix) => prefix.len(),
         Paths::Exact(_) | Paths::Pattern(_) => usize::MAX,
@@ -140,7 +140,7 @@ pub(crate) fn widest<'a>(routes: &[&'a Route]) -> Option<&'a Route> {
 
 impl System {
     /// Adds a route of a proxy. Of the routes that fit a request, the one that was added first takes it.
-    pub(crate) fn add_route(&mut self, proxy: &str, route: Route, origin: Origin) {
+    pub fn add_route(&mut self, proxy: &str, route: Route, origin: Origin) {
         if route.settings.to == proxy {
             // It runs beside its server, so that all calls of the service pass it.
             if route.paths == Paths::all() {

@@ -19,34 +19,34 @@ const LANGUAGES: [(&str, Option<bool>, bool); 10] = [
 
 /// What files state about the server of a service. `None` is unknown.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub(crate) struct Runtime {
+pub struct Runtime {
     /// As `telemetry.sdk.language` names it.
-    pub(crate) language: Option<String>,
+    pub language: Option<String>,
     /// The one that its command, its image or its settings show. Spans and metrics know better.
-    pub(crate) configured_language: Option<&'static str>,
+    pub configured_language: Option<&'static str>,
     /// The processes of an instance that serve requests.
-    pub(crate) processes: Option<Sourced<u32>>,
+    pub processes: Option<Sourced<u32>>,
     /// The requests that one process serves at a time. An event loop has no such limit, unless one is set.
-    pub(crate) threads: Option<Sourced<u32>>,
+    pub threads: Option<Sourced<u32>>,
     /// The connections of applications that a database accepts.
-    pub(crate) max_connections: Option<Sourced<u32>>,
+    pub max_connections: Option<Sourced<u32>>,
     /// The messages that an instance with an event loop takes from a queue at a time.
-    pub(crate) jobs: Option<Sourced<u32>>,
+    pub jobs: Option<Sourced<u32>>,
     /// Whether a handler keeps its thread while it waits.
-    pub(crate) blocks: Option<Sourced<bool>>,
+    pub blocks: Option<Sourced<bool>>,
     /// Whether a process computes on one core at most, as an event loop or an interpreter with a global lock does.
-    pub(crate) one_core: Option<Sourced<bool>>,
+    pub one_core: Option<Sourced<bool>>,
     /// Where an owner finds the number of workers, such as `gunicorn --workers and --threads`.
-    pub(crate) see: Option<&'static str>,
-    pub(crate) pools: Vec<Pool>,
+    pub see: Option<&'static str>,
+    pub pools: Vec<Pool>,
     /// Whether a file sets the wait for a connection to a value that is not known.
-    pub(crate) has_unknown_pool_wait: bool,
-    pub(crate) holding: Holding,
+    pub has_unknown_pool_wait: bool,
+    pub holding: Holding,
 }
 
 /// For how long a framework usually keeps a connection to the database.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
-pub(crate) enum Holding {
+pub enum Holding {
     #[default]
     Query,
     /// As in a method with Spring's `@Transactional`.
@@ -57,21 +57,21 @@ pub(crate) enum Holding {
 
 /// A pool of connections; each process has its own.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Pool {
+pub struct Pool {
     /// The service that the connections lead to; `None` for the caller's database, whichever that is.
-    pub(crate) to: Option<String>,
+    pub to: Option<String>,
     /// The most connections, with any overflow.
-    pub(crate) size: Option<Sourced<u32>>,
+    pub size: Option<Sourced<u32>>,
     /// How long a request waits for a connection before it fails, in nanoseconds.
-    pub(crate) max_wait: Option<Sourced<f64>>,
+    pub max_wait: Option<Sourced<f64>>,
 }
 
 impl Pool {
     /// What a pool leads to if no call shows its store, and the waiting of its service is assumed to hold it.
-    pub(crate) const UNSEEN_STORE: &str = "unseen-store";
+    pub const UNSEEN_STORE: &str = "unseen-store";
 
     /// One for which requests wait without a limit.
-    pub(crate) fn new(to: Option<String>, size: Option<Sourced<u32>>) -> Self {
+    pub fn new(to: Option<String>, size: Option<Sourced<u32>>) -> Self {
         let max_wait = None;
         Self { to, size, max_wait }
     }
@@ -79,7 +79,7 @@ impl Pool {
 
 impl Runtime {
     /// Adds what follows from a language that this `source` names, where nothing else says it.
-    pub(crate) fn add_language(&mut self, language: &str, source: &str) {
+    pub fn add_language(&mut self, language: &str, source: &str) {
         if !language.is_empty() {
             self.language.get_or_insert_with(|| language.to_owned());
         }
@@ -92,23 +92,23 @@ impl Runtime {
     }
 
     /// The processes of an instance; one if nothing states them.
-    pub(crate) fn process_count(&self) -> u32 {
+    pub fn process_count(&self) -> u32 {
         self.processes.as_ref().map_or(1, |count| count.value)
     }
 
     /// The pools whose connections may lead to a store.
-    pub(crate) fn pools_to(&self, store: &str) -> impl Iterator<Item = &Pool> {
+    pub fn pools_to(&self, store: &str) -> impl Iterator<Item = &Pool> {
         let pools = self.pools.iter();
         pools.filter(move |pool| pool.to.as_deref().is_none_or(|to| to == store))
     }
 
     /// Whether a handler is known to keep its thread while it waits.
-    pub(crate) fn has_threads(&self) -> bool {
+    pub fn has_threads(&self) -> bool {
         self.blocks.as_ref().is_some_and(|blocks| blocks.value)
     }
 
     /// The cores that an instance can use, if each of its processes has one.
-    pub(crate) fn own_cores(&self) -> Option<u32> {
+    pub fn own_cores(&self) -> Option<u32> {
         self.one_core
             .as_ref()
             .is_some_and(|one_core| one_core.value)
@@ -116,7 +116,7 @@ impl Runtime {
     }
 
     /// A runtime that computes on many cores needs one process: there, a variable such as `WORKERS` counts threads.
-    pub(crate) fn workers_as_threads(&mut self) {
+    pub fn workers_as_threads(&mut self) {
         let has_many_cores = self
             .one_core
             .as_ref()
@@ -132,7 +132,7 @@ impl Runtime {
         }
     }
 
-    pub(crate) fn is_event_loop(&self) -> bool {
+    pub fn is_event_loop(&self) -> bool {
         self.blocks.as_ref().is_some_and(|blocks| !blocks.value) && self.own_cores().is_some()
     }
 }

@@ -7,7 +7,7 @@ use crate::notation::FlowMap;
 /// The position of a layer in a policy, the outermost first. The order is that of Envoy, and of Resilience4j's
 /// annotations: `Retry ( CircuitBreaker ( RateLimiter ( TimeLimiter ( Bulkhead ( Function ) ) ) ) )`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(crate) enum Slot {
+pub enum Slot {
     Fallback,
     /// What a proxy lets in, before any attempt.
     Admission,
@@ -40,10 +40,10 @@ pub(crate) enum Slot {
 }
 
 impl Slot {
-    pub(crate) const COUNT: usize = Self::CalleeLimit as usize + 1;
+    pub const COUNT: usize = Self::CalleeLimit as usize + 1;
 
     /// The position of the same layer if it is around the retry.
-    pub(crate) fn around_retries(self) -> Self {
+    pub fn around_retries(self) -> Self {
         match self {
             Self::Breaker => Self::OuterBreaker,
             Self::RateLimit => Self::OuterRateLimit,
@@ -58,29 +58,29 @@ impl Slot {
 const USERS_OF: &str = "users of ";
 
 /// The users of a workload as a caller.
-pub(crate) fn users_of(workload: &str) -> String {
+pub fn users_of(workload: &str) -> String {
     format!("{USERS_OF}{workload}")
 }
 
 /// The settings of calls to a service.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub(crate) struct CallSettings {
+pub struct CallSettings {
     /// The caller; any if the file does not say it. It is empty for all users, and [`users_of`] one workload.
-    pub(crate) from: Option<String>,
-    pub(crate) to: String,
+    pub from: Option<String>,
+    pub to: String,
     /// The called endpoint; any if the file does not say it.
-    pub(crate) endpoint: Option<String>,
+    pub endpoint: Option<String>,
     /// Layers as the model language writes them, such as `timeout: 5s`.
-    pub(crate) layers: Vec<(Slot, Sourced<String>)>,
+    pub layers: Vec<(Slot, Sourced<String>)>,
     /// Of such settings, only the most specific apply to a call: they do not add to each other.
-    pub(crate) is_exclusive: bool,
+    pub is_exclusive: bool,
     /// A hedge that only the clients in some languages carry out: its copies, and its other keys.
-    pub(crate) grpc_hedge: Option<Sourced<(u32, FlowMap)>>,
+    pub grpc_hedge: Option<Sourced<(u32, FlowMap)>>,
 }
 
 impl System {
     /// Adds the settings of an application. A call has one layer of each kind, so a second one becomes a doubt.
-    pub(crate) fn add_settings(&mut self, settings: CallSettings) {
+    pub fn add_settings(&mut self, settings: CallSettings) {
         let same = self
             .settings
             .iter()
@@ -105,14 +105,14 @@ impl System {
 
 impl CallSettings {
     /// For the calls of any caller.
-    pub(crate) fn to(to: &str) -> Self {
+    pub fn to(to: &str) -> Self {
         Self {
             to: to.to_owned(),
             ..Self::default()
         }
     }
 
-    pub(crate) fn between(from: &str, to: &str) -> Self {
+    pub fn between(from: &str, to: &str) -> Self {
         Self {
             from: Some(from.to_owned()),
             ..Self::to(to)
@@ -120,32 +120,32 @@ impl CallSettings {
     }
 
     /// The layer at this position.
-    pub(crate) fn layer(&self, slot: Slot) -> Option<&Sourced<String>> {
+    pub fn layer(&self, slot: Slot) -> Option<&Sourced<String>> {
         let layer = self.layers.iter().find(|(known, _)| *known == slot);
         layer.map(|(_, layer)| layer)
     }
 
     /// Adds a layer.
-    pub(crate) fn add(&mut self, slot: Slot, text: impl Into<String>, origin: Origin) {
+    pub fn add(&mut self, slot: Slot, text: impl Into<String>, origin: Origin) {
         self.layers.push((slot, Sourced::new(text.into(), origin)));
     }
 
     /// Adds a timeout, if there is one.
-    pub(crate) fn timeout(&mut self, slot: Slot, time: Option<String>, origin: Origin) {
+    pub fn timeout(&mut self, slot: Slot, time: Option<String>, origin: Origin) {
         if let Some(time) = time {
             self.add(slot, format!("timeout: {time}"), origin);
         }
     }
 
     /// Adds what this software does for a layer that its settings have not set.
-    pub(crate) fn or_default(&mut self, slot: Slot, text: &str, software: &str) {
+    pub fn or_default(&mut self, slot: Slot, text: &str, software: &str) {
         if self.layer(slot).is_none() {
             self.add(slot, text, Origin::Default(software.into()));
         }
     }
 
     /// Whether these settings apply to a call, and how specific they are.
-    pub(crate) fn fits(&self, from: &str, to: &str, endpoint: &str) -> Option<u8> {
+    pub fn fits(&self, from: &str, to: &str, endpoint: &str) -> Option<u8> {
         let other =
             |own: &Option<String>, name: &str| own.as_deref().is_some_and(|own| own != name);
         let is_of_all_users = self.from.as_deref() == Some("") && from.starts_with(USERS_OF);

@@ -4,38 +4,38 @@ use std::collections::BTreeMap;
 
 /// What an export needs to know of the files. An import does not collect it.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub(crate) struct Sites {
-    pub(crate) all: Vec<Site>,
+pub struct Sites {
+    pub all: Vec<Site>,
     /// What is wrong with each setting that its software would not accept.
-    pub(crate) illegal: Vec<String>,
+    pub illegal: Vec<String>,
     /// The number of places at which instances differ in what the model has once for all.
-    pub(crate) disagreements: usize,
+    pub disagreements: usize,
     /// The services of which several versions run.
-    pub(crate) versioned: Vec<String>,
+    pub versioned: Vec<String>,
     /// The variables of containers, by service and name.
-    pub(crate) variables: BTreeMap<(String, String), String>,
+    pub variables: BTreeMap<(String, String), String>,
 }
 
 /// A place for one value of a model.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Site {
+pub struct Site {
     /// The service that has the value, or that is called with it.
-    pub(crate) service: String,
+    pub service: String,
     /// Its path within that service or within a policy, such as `retry.attempts`.
-    pub(crate) value: String,
-    pub(crate) file: String,
+    pub value: String,
+    pub file: String,
     /// It is added at each of them.
-    pub(crate) lines: Vec<usize>,
-    pub(crate) addition: Addition,
+    pub lines: Vec<usize>,
+    pub addition: Addition,
     /// What is added. The number replaces `{}`, or with its unit one of `export::numbers::filled`.
-    pub(crate) text: String,
+    pub text: String,
     /// The word that the key of a [`Addition::Switch`] has now.
-    pub(crate) replaces: Option<String>,
+    pub replaces: Option<String>,
 }
 
 /// How something is added at a line.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(crate) enum Addition {
+pub enum Addition {
     /// `a.b: value`, to the map that begins there. `a[]` is a list with one element.
     Key,
     /// The same with a fixed value, which may replace a word. It brings a layer or a key of the model with all its values.
@@ -54,7 +54,7 @@ pub(crate) enum Addition {
 
 impl super::System {
     /// Counts a place at which instances differ in what the model has once for all.
-    pub(crate) fn count_disagreement(&mut self) {
+    pub fn count_disagreement(&mut self) {
         self.sites
             .iter_mut()
             .for_each(|sites| sites.disagreements += 1);

@@ -4,11 +4,11 @@ use super::Sourced;
 
 /// Seconds since the start of a container.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub(crate) struct StartTimes {
+pub struct StartTimes {
     /// It gets no requests sooner.
-    pub(crate) earliest: Option<Sourced<f64>>,
+    pub earliest: Option<Sourced<f64>>,
     /// Until then, failed checks are expected.
-    pub(crate) grace: Option<Sourced<f64>>,
+    pub grace: Option<Sourced<f64>>,
     /// It counts as broken if it has not started by then.
-    pub(crate) latest: Option<Sourced<f64>>,
+    pub latest: Option<Sourced<f64>>,
 }

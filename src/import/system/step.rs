@@ -6,18 +6,18 @@ use super::origin::Sourced;
 use crate::notation::Distribution;
 
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Endpoint {
-    pub(crate) name: String,
+pub struct Endpoint {
+    pub name: String,
     /// The traced method and path, such as `GET /items/{id}`.
-    pub(crate) route: Option<String>,
+    pub route: Option<String>,
     /// What its requests do to data, if there is evidence.
-    pub(crate) kind: Option<Sourced<EndpointKind>>,
-    pub(crate) steps: Vec<Step>,
+    pub kind: Option<Sourced<EndpointKind>>,
+    pub steps: Vec<Step>,
 }
 
 impl Endpoint {
     /// An endpoint without a traced method and path.
-    pub(crate) fn new(name: String, steps: Vec<Step>) -> Self {
+    pub fn new(name: String, steps: Vec<Step>) -> Self {
         let (route, kind) = (None, None);
         Self {
             name,
@@ -29,7 +29,7 @@ impl Endpoint {
 }
 
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) enum Step {
+pub enum Step {
     Compute(Sourced<Distribution>),
     Wait(Sourced<Distribution>),
     /// Nanoseconds of CPU time that no span shows. The steps of one service have one assumption in common.
@@ -53,7 +53,7 @@ pub(crate) enum Step {
 
 /// Whether a handler fails if a call does.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Need {
+pub enum Need {
     Required,
     /// It has survived failures of the call, but too few to be sure.
     MaybeOptional,
@@ -62,12 +62,12 @@ pub(crate) enum Need {
 
 impl Need {
     /// Fewer failures may all be of one kind that the handler expects.
-    pub(crate) const MIN_FAILURES: u32 = 5;
+    pub const MIN_FAILURES: u32 = 5;
 }
 
 impl Step {
     /// A call whose failure ends the handler.
-    pub(crate) fn call(service: &str, endpoint: &str) -> Self {
+    pub fn call(service: &str, endpoint: &str) -> Self {
         Self::Call {
             service: service.to_owned(),
             endpoint: endpoint.to_owned(),
@@ -76,12 +76,12 @@ impl Step {
     }
 
     /// Computing that always takes so many nanoseconds.
-    pub(crate) fn work(ns: f64, origin: Origin) -> Self {
+    pub fn work(ns: f64, origin: Origin) -> Self {
         Self::Compute(Sourced::new(Distribution::Constant(ns), origin))
     }
 
     /// The lists of steps within this one.
-    pub(crate) fn inner(&self) -> Vec<&[Self]> {
+    pub fn inner(&self) -> Vec<&[Self]> {
         match self {
             Self::Parallel(branches) => branches.iter().map(Vec::as_slice).collect(),
             Self::Choose(ways) => ways.iter().map(|(_, steps)| &**steps).collect(),
@@ -90,7 +90,7 @@ impl Step {
         }
     }
 
-    pub(crate) fn step_lists_mut(&mut self) -> Vec<&mut Vec<Self>> {
+    pub fn step_lists_mut(&mut self) -> Vec<&mut Vec<Self>> {
         match self {
             Self::Parallel(branches) => branches.iter_mut().collect(),
             Self::Choose(ways) => ways.iter_mut().map(|(_, steps)| steps).collect(),
@@ -100,7 +100,7 @@ impl Step {
     }
 
     /// Visits these steps and all within them.
-    pub(crate) fn walk(steps: &mut [Self], visit: &mut dyn FnMut(&mut Self)) {
+    pub fn walk(steps: &mut [Self], visit: &mut dyn FnMut(&mut Self)) {
         for step in steps {
             visit(step);
             step.step_lists_mut()
@@ -110,7 +110,7 @@ impl Step {
     }
 
     /// Replaces each of these steps, and of those within them, by some others.
-    pub(crate) fn replace(steps: &mut Vec<Self>, by: &dyn Fn(Self) -> Vec<Self>) {
+    pub fn replace(steps: &mut Vec<Self>, by: &dyn Fn(Self) -> Vec<Self>) {
         for mut step in std::mem::take(steps) {
             step.step_lists_mut()
                 .into_iter()
@@ -120,7 +120,7 @@ impl Step {
     }
 
     /// Service and endpoint of the calls, in order. Skips steps that `enter` refuses, with all that is in them.
-    pub(crate) fn calls(steps: &[Self], enter: fn(&Self) -> bool) -> Vec<(&str, &str)> {
+    pub fn calls(steps: &[Self], enter: fn(&Self) -> bool) -> Vec<(&str, &str)> {
         let mut calls = Vec::new();
         for step in steps.iter().filter(|step| enter(step)) {
             if let Self::Call {
@@ -137,17 +137,17 @@ impl Step {
     }
 
     /// Whether this step, or one within it, calls a service that `is_wanted`.
-    pub(crate) fn calls_any(&self, is_wanted: impl Fn(&str) -> bool) -> bool {
+    pub fn calls_any(&self, is_wanted: impl Fn(&str) -> bool) -> bool {
         let calls = Self::calls(std::slice::from_ref(self), |_| true);
         calls.iter().any(|(callee, _)| is_wanted(callee))
     }
 
-    pub(crate) fn calls_service(&self, service: &str) -> bool {
+    pub fn calls_service(&self, service: &str) -> bool {
         self.calls_any(|callee| callee == service)
     }
 
     /// Whether one of these steps, or of those within them, publishes to a queue.
-    pub(crate) fn publishes(steps: &[Self], queue: &str) -> bool {
+    pub fn publishes(steps: &[Self], queue: &str) -> bool {
         steps.iter().any(|step| {
             matches!(step, Self::Publish(own) if own == queue)
                 || step
@@ -158,7 +158,7 @@ impl Step {
     }
 
     /// Whether this step, or one within it, holds a connection to a store.
-    pub(crate) fn holds(&self, store: &str) -> bool {
+    pub fn holds(&self, store: &str) -> bool {
         let mut inner = self.inner().into_iter().flatten();
         matches!(self, Self::Hold(pool, _) if pool == store) || inner.any(|step| step.holds(store))
     }

@@ -3,9 +3,9 @@
 
 use super::Traces;
 use super::processes::Instance;
-use crate::system::{Origin, System};
 use recordings::spans::{Name, Place};
 use std::collections::BTreeMap;
+use system::{Origin, System};
 
 /// So many repeats would be expected at random, at least.
 const ENOUGH: usize = 20;

@@ -1,8 +1,8 @@
 //! Prepares spans for grouping: settles the names of services, and leaves out what is not users' work.
 
-use crate::notation::Words;
 use recordings::spans::{Name, Names, QUALIFIER, Role, Span, SpanKind, Spans};
 use std::collections::{BTreeMap, BTreeSet};
+use system::notation::Words;
 
 /// The traces that were left out, by service and operation of their first span.
 #[derive(Debug, Default)]

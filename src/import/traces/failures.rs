@@ -3,11 +3,11 @@
 use super::Traces;
 use super::handler::Retries;
 use super::requests::{EndpointId, Target};
-use crate::notation::{digits, duration, guess};
-use crate::system::{CallSettings, Origin, Slot, Sourced, Step, System, users_of};
 use recordings::quantiles::median;
 use recordings::spans::Name;
 use std::collections::BTreeMap;
+use system::notation::{digits, duration, guess};
+use system::{CallSettings, Origin, Slot, Sourced, Step, System, users_of};
 
 /// Where a timeout may be. One that traces show is that of an attempt.
 const TIMEOUTS: [Slot; 4] = [

@@ -3,9 +3,9 @@
 
 use super::requests::{Call, Requests, Target};
 use super::variant::{Group, Variant};
-use crate::system::Need;
 use recordings::spans::{CLOCK_ERROR_NS, is_whole_tick};
 use std::collections::BTreeMap;
+use system::Need;
 
 /// How often calls were repeated after a failure.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -236,10 +236,10 @@ fn commonest_first(mut variants: Vec<Variant>) -> Vec<Variant> {
 
 /// Which calls of an endpoint overlap, in any request: in a single request they can look as if they were made
 /// one after the other.
-struct Overlaps(BTreeMap<(Target, Target), [u32; 2]>);
+pub struct Overlaps(BTreeMap<(Target, Target), [u32; 2]>);
 
 impl Overlaps {
-    fn new(requests: &[Vec<Call>]) -> Self {
+    pub fn new(requests: &[Vec<Call>]) -> Self {
         // How often both were there, and how often they overlapped.
         let mut pairs: BTreeMap<_, [u32; 2]> = BTreeMap::new();
         for calls in requests {
@@ -267,7 +267,7 @@ impl Overlaps {
     }
 
     /// The calls of one request in order, with parallel ones grouped.
-    fn groups<'a>(&self, calls: &'a [Call]) -> Vec<&'a [Call]> {
+    pub fn groups<'a>(&self, calls: &'a [Call]) -> Vec<&'a [Call]> {
         let (mut groups, mut first) = (Vec::new(), 0);
         let mut targets: Vec<Target> = Vec::new();
         for (at, call) in calls.iter().enumerate() {
@@ -310,7 +310,7 @@ fn counted(calls: &[Call]) -> Group {
 
 /// A sequence with its loops folded, and the position there of each of its steps. A loop begins as late as
 /// possible: `babab` is `b` and twice `ab`, as `b` is the sequence without any repetition.
-fn folded(steps: &[Group]) -> (Vec<Group>, Vec<usize>) {
+pub fn folded(steps: &[Group]) -> (Vec<Group>, Vec<usize>) {
     let (mut shape, mut positions) = (Vec::new(), Vec::with_capacity(steps.len()));
     let mut rest = steps;
     while let Some(first) = rest.first() {
@@ -336,74 +336,4 @@ fn rounds(steps: &[Group], body: usize) -> usize {
         .chunks_exact(body)
         .take_while(|round| *round == first)
         .count()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn steps(text: &str) -> Vec<Group> {
-        let call = |letter: u8| vec![(Target::Endpoint(u32::from(letter)), 1)];
-        text.bytes().map(call).collect()
-    }
-
-    fn shown((shape, positions): &(Vec<Group>, Vec<usize>)) -> String {
-        let part = |(at, group): (usize, &Group)| {
-            let Target::Endpoint(letter) = group[0].0 else {
-                panic!("a call")
-            };
-            let times = positions.iter().filter(|position| **position == at).count();
-            format!("{}{times}", char::from(letter as u8))
-        };
-        shape.iter().enumerate().map(part).collect()
-    }
-
-    #[test]
-    fn loops_are_folded() {
-        assert_eq!(shown(&folded(&steps("abbbbbc"))), "a1b5c1");
-        assert_eq!(shown(&folded(&steps("xababab"))), "x1a3b3");
-        assert_eq!(shown(&folded(&steps("babab"))), "b1a2b2");
-        assert_eq!(shown(&folded(&steps("abc"))), "a1b1c1");
-        assert_eq!(shown(&folded(&[])), "");
-    }
-
-    fn call(target: u32, start: u64, end: u64, failed: bool) -> Call {
-        Call {
-            target: Target::Endpoint(target),
-            start: start * CLOCK_ERROR_NS,
-            end: end * CLOCK_ERROR_NS,
-            failed,
-            answered: false,
-            subject: 0,
-            role: Default::default(),
-            transit: None,
-            callee: None,
-            connect: None,
-            queued: 0,
-            in_background: false,
-        }
-    }
-
-    #[test]
-    fn calls_that_overlap_in_one_request_are_made_at_once_in_all() {
-        let merged = vec![
-            call(1, 0, 10, false),
-            call(2, 1, 9, false),
-            call(3, 12, 20, false),
-        ];
-        let split = vec![
-            call(2, 0, 3, false),
-            call(1, 4, 8, false),
-            call(3, 12, 20, false),
-        ];
-        let overlaps = Overlaps::new(&[merged.clone(), split.clone()]);
-        let sizes = |calls| {
-            overlaps
-                .groups(calls)
-                .iter()
-                .map(|group| group.len())
-                .collect::<Vec<_>>()
-        };
-        assert_eq!([sizes(&merged), sizes(&split)], [[2, 1], [2, 1]]);
-    }
 }

@@ -1,6 +1,6 @@
 //! For which of its steps a traced handler holds a connection to a store.
 
-use crate::system::Step;
+use system::Step;
 
 /// The step at which a handler gets a connection to a store; [`closed`] finds out how long it keeps it.
 pub(super) fn opened(store: &str) -> Step {

@@ -2,9 +2,9 @@
 
 use super::requests::{EndpointId, Requests, Target};
 use super::statistics::Statistics;
-use crate::notation::names::{self, UsedNames};
 use recordings::spans::{Name, Names};
 use std::collections::{BTreeMap, BTreeSet};
+use system::notation::names::{self, UsedNames};
 
 pub(super) struct Naming {
     pub(super) services: BTreeMap<Name, String>,

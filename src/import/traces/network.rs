@@ -4,11 +4,11 @@ use super::Traces;
 use super::quota::{Quota, THROTTLED, quota};
 use super::requests::Target;
 use super::work::AllWork;
-use crate::notation::{Distribution, digits, duration};
-use crate::system::{CpuShare, Origin, Sourced, System};
 use recordings::quantiles::median;
 use recordings::spans::Name;
 use std::collections::BTreeMap;
+use system::notation::{Distribution, digits, duration};
+use system::{CpuShare, Origin, Sourced, System};
 
 /// With fewer calls, their times are no distribution.
 const FEW: usize = 8;

@@ -2,10 +2,10 @@
 
 use super::Traces;
 use super::requests::{Endpoint, Requests, Target};
-use crate::notation::names;
-use crate::system::{ABANDONED, System};
 use recordings::spans::{MAX_DAYS, Name, Names};
 use std::collections::{BTreeMap, BTreeSet};
+use system::notation::names;
+use system::{ABANDONED, System};
 
 /// With fewer requests of an endpoint, its times are samples and not a distribution.
 const FEW: usize = 8;

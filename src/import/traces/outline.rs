@@ -7,11 +7,11 @@ use super::requests::EndpointId;
 use super::software::add_software;
 use super::steps::StepBuilder;
 use super::workloads::{Arrivals, arrivals, measured, starts};
-use crate::notation::{median, names};
-use crate::system::roles::is_load_generator;
-use crate::system::{Endpoint, Origin, Queue, Runtime, Step, System};
 use recordings::spans::{Name, is_method};
 use std::collections::{BTreeMap, BTreeSet};
+use system::notation::{median, names};
+use system::roles::is_load_generator;
+use system::{Endpoint, Origin, Queue, Runtime, Step, System};
 
 impl Traces {
     /// Adds the services with their endpoints and queues. Returns what comes to them from outside.

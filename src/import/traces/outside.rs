@@ -4,13 +4,13 @@
 use super::Traces;
 use super::requests::{Request, Target};
 use super::work::AllWork;
-use crate::system::machines::{Kind, Machine};
-use crate::system::{Origin, Step, System};
 use recordings::contention::{Dependence, SIGNIFICANT_Z_SCORE};
 use recordings::occupancy::{Integral, Occupancy, Stay};
 use recordings::quantiles::{median, quantile};
 use recordings::spans::{Name, Place};
 use std::collections::BTreeMap;
+use system::machines::{Kind, Machine};
+use system::{Origin, Step, System};
 
 /// With fewer times, they say too little.
 const FEW: usize = 8;

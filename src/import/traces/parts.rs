@@ -3,10 +3,10 @@
 
 use super::requests::Requests;
 use super::variant::Interval;
-use crate::notation::Distribution;
-use crate::system::{Origin, Sourced, Step};
 use recordings::quantiles::median;
 use recordings::spans::Name;
+use system::notation::Distribution;
+use system::{Origin, Sourced, Step};
 
 /// A shorter wait is not worth a step.
 const SHORT: f64 = 200e3;
@@ -109,7 +109,7 @@ pub(super) fn steps(
 }
 
 /// As many values, in the same order, in which each is as frequent as its weight says.
-pub(super) fn unweighted(values: Vec<(u64, u32)>) -> Vec<u64> {
+pub fn unweighted(values: Vec<(u64, u32)>) -> Vec<u64> {
     let all: f64 = values.iter().map(|(_, weight)| f64::from(*weight)).sum();
     let (mut drawn, mut sum) = (Vec::with_capacity(values.len()), 0.0);
     for (value, weight) in &values {
@@ -117,18 +117,4 @@ pub(super) fn unweighted(values: Vec<(u64, u32)>) -> Vec<u64> {
         drawn.resize((sum * values.len() as f64 / all).round() as usize, *value);
     }
     drawn
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn values_are_repeated_by_their_weights() {
-        assert_eq!(unweighted(vec![(1, 5), (2, 5), (3, 5)]), [1, 2, 3]);
-        assert_eq!(
-            unweighted(vec![(1, 1), (2, 1), (3, 49), (4, 49)]),
-            [3, 3, 4, 4]
-        );
-    }
 }

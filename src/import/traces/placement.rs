@@ -1,15 +1,15 @@
 //! On which machines the spans say that services ran.
 
 use super::Traces;
-use crate::system::machines::Kind;
-use crate::system::{Origin, System};
 use recordings::spans::{Name, Place};
 use std::collections::{BTreeMap, BTreeSet};
+use system::machines::Kind;
+use system::{Origin, System};
 
 impl Traces {
     /// Puts services on the nodes that their spans name, and on the hosts that several of them name. If neither
     /// spans nor files show a machine, all may be on one.
-    pub(crate) fn add_placement(&self, system: &mut System) {
+    pub fn add_placement(&self, system: &mut System) {
         let mut hosts: BTreeMap<Name, BTreeSet<Name>> = BTreeMap::new();
         for (service, processes) in &self.processes {
             for place in processes.all.keys().filter(|place| place.machine.is_some()) {

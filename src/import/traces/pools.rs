@@ -2,10 +2,10 @@
 
 use super::Traces;
 use super::requests::Call;
-use crate::system::{CallLimit, Origin, Pool, Sourced, System};
 use recordings::occupancy::{AtLevel, Integral, Occupancy, Stay};
 use recordings::spans::{CLOCK_ERROR_NS, Name, Place};
 use std::collections::BTreeMap;
+use system::{CallLimit, Origin, Pool, Sourced, System};
 
 /// By service, store and process: the time in which the pool had no free connection.
 pub(super) type Exhausted = BTreeMap<(Name, Name, Place), Integral>;

@@ -2,10 +2,10 @@
 
 use super::requests::{Request, Requests};
 use super::statistics::Statistics;
-use crate::system::{CALLERS_LIMIT, Origin, Runtime, Sourced};
 use recordings::occupancy::{AtLevel, Occupancy, Stay};
 use recordings::spans::{CLOCK_ERROR_NS, Name, Place, is_whole_tick};
 use std::collections::{BTreeMap, BTreeSet};
+use system::{CALLERS_LIMIT, Origin, Runtime, Sourced};
 
 /// An instance: its host, and its port, as a host may have several.
 pub(super) type Instance = (Name, u16);

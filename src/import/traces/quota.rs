@@ -23,18 +23,18 @@ const LIMITS: [u64; 11] = [50, 100, 150, 200, 250, 300, 400, 500, 750, 1000, 200
 /// With fewer calls, their times say too little.
 const FEW: usize = 100;
 /// More calls take longer, and do not make the result better.
-const ENOUGH: usize = 3_000;
+pub const ENOUGH: usize = 3_000;
 /// The largest mean difference between the quantiles of simulated and measured times, as a logarithmic ratio. If it is
 /// larger, the cause is another one, such as lost packets.
 const CLOSE: f64 = 0.2;
 /// About two weeks. Longer times are mistakes, and must not exceed what a `u64` holds.
-const LONGEST: u64 = 1 << 50;
+pub const LONGEST: u64 = 1 << 50;
 /// Errors whose ratio is smaller than this say nothing about which limit is right.
 const ALIKE: f64 = 1.25;
 
 /// The CPU limit of a service, and what its calls cost. Times are nanoseconds.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
-pub(super) struct Quota {
+pub struct Quota {
     pub(super) cores: f64,
     /// The CPU time of a request outside of its span: reading it, sending the answer, reporting the span.
     pub(super) around: u64,
@@ -74,23 +74,23 @@ pub(super) fn quota(
 
 /// A call within a handler.
 #[derive(Clone, Copy, Debug)]
-struct Call {
+pub struct Call {
     /// The time since the answer to the call before it, or since the start of that call if they overlap.
-    after: u64,
-    overlaps: bool,
+    pub after: u64,
+    pub overlaps: bool,
     /// The work of the callee, and the time in which it waits for others.
-    work: u64,
-    waits: u64,
+    pub work: u64,
+    pub waits: u64,
 }
 
 /// The calls to a service.
 #[derive(Debug, Default)]
-struct Calls {
+pub struct Calls {
     /// For each handler its start, and its calls in order.
-    handlers: Vec<(u64, Vec<Call>)>,
+    pub handlers: Vec<(u64, Vec<Call>)>,
     /// How long each call took, sorted.
-    measured: Vec<u64>,
-    instances: usize,
+    pub measured: Vec<u64>,
+    pub instances: usize,
 }
 
 impl Calls {
@@ -146,7 +146,7 @@ impl Calls {
 
     /// The limit with which the calls take as long as they did, if there is one. `transits` are the times that calls took
     /// beyond the work of the callee, sorted.
-    fn quota(&self, transits: &[u64], declared: Option<f64>) -> Option<Quota> {
+    pub fn quota(&self, transits: &[u64], declared: Option<f64>) -> Option<Quota> {
         // Work that lasts for periods hides its stops, and calls that always wait as long have another cause.
         let calls = self.handlers.iter().flat_map(|(_, calls)| calls);
         let longest = calls.map(|call| call.work).max()?;
@@ -266,30 +266,4 @@ fn difference(simulated: &[u64], measured: &[u64]) -> f64 {
         .iter()
         .sum();
     sum / SHARES.len() as f64
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn work_of_minutes_shows_no_limit() {
-        let call = Call {
-            after: LONGEST,
-            overlaps: false,
-            work: 60_000_000_000,
-            waits: LONGEST,
-        };
-        let calls = Calls {
-            handlers: vec![(1000 * LONGEST, vec![call; ENOUGH])],
-            measured: vec![1; ENOUGH],
-            instances: 1,
-        };
-        assert_eq!(calls.quota(&[80_000_000; 10], None), None);
-        // The largest times that there can be.
-        let short = Call { work: 1, ..call };
-        let handlers = vec![(1000 * LONGEST, vec![short; ENOUGH])];
-        let calls = Calls { handlers, ..calls };
-        assert_eq!(calls.quota(&[80_000_000; 10], None), None);
-    }
 }

@@ -2,9 +2,9 @@
 
 use super::Traces;
 use super::requests::EndpointId;
-use crate::system::{Sourced, System};
 use recordings::spans::{Name, Span, SpanKind};
 use std::collections::BTreeMap;
+use system::{Sourced, System};
 
 /// The deliveries of the messages that a consumer has failed to process.
 #[derive(Debug, Default)]

@@ -11,8 +11,8 @@ use recordings::crowd::{Crowd, Group, Guess};
 use recordings::spans::{Name, Place};
 
 use super::work::{AllWork, Pieces, Work};
-use crate::system::{CpuShare, Origin, Sourced, System};
 use std::collections::BTreeMap;
+use system::{CpuShare, Origin, Sourced, System};
 
 /// The numbers of cores that are tried. With more, traces seldom show a crowd.
 const CORES: [f64; 6] = [1.0, 2.0, 3.0, 4.0, 6.0, 8.0];

@@ -8,10 +8,10 @@ use super::failures::Attempts;
 use super::handler::Retries;
 use super::requests::EndpointId;
 use super::workloads::Arrivals;
-use crate::notation::{Distribution, names};
-use crate::system::{Measured, Origin, Sourced, System};
 use recordings::spans::{Name, Names, Role, Run, Span, SpanKind, Spans};
 use std::collections::{BTreeMap, BTreeSet};
+use system::notation::{Distribution, names};
+use system::{Measured, Origin, Sourced, System};
 
 /// Where a file does not say how many requests it lacks, it is taken to have all if their numbers have fewer gaps than
 /// this share. The requests that had not ended with the run leave a few.

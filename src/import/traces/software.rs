@@ -2,8 +2,8 @@
 //! are those of OpenTelemetry's instrumentation.
 
 use super::requests::Requests;
-use crate::system::{Holding, Origin, Pool, Runtime, Sourced};
 use recordings::spans::{Name, SpanKind, Spans};
+use system::{Holding, Origin, Pool, Runtime, Sourced};
 
 /// Words in the names of libraries that record requests: servers in which a handler keeps its thread while it waits,
 /// and event loops.

@@ -7,10 +7,10 @@ use super::parts::{Part, Spent};
 use super::requests::{EndpointId, Requests, Target};
 use super::statistics::Statistics;
 use super::variant::{Interval, Stage, Variant};
-use crate::notation::names::{self, UsedNames};
-use crate::system::{CallLimit, Endpoint, Origin, Sourced, Step};
 use recordings::spans::Name;
 use std::collections::BTreeMap;
+use system::notation::names::{self, UsedNames};
+use system::{CallLimit, Endpoint, Origin, Sourced, Step};
 
 /// Makes the steps of one endpoint.
 pub(super) struct StepBuilder<'a> {

@@ -6,10 +6,10 @@ use super::pools::Exhausted;
 use super::quota::Quota;
 use super::variant::Interval;
 use super::work::{AllWork, Work};
-use crate::notation::Distribution;
-use crate::system::{Origin, Sourced, Step, System};
 use recordings::spans::Name;
 use std::collections::BTreeMap;
+use system::notation::Distribution;
+use system::{Origin, Sourced, Step, System};
 
 /// With fewer undisturbed times, all are used.
 const FEW: usize = 8;

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 /// One trace. Positions refer to the slice of spans from which it was made, which is ordered by start.
 #[derive(Debug)]
-pub(crate) struct Tree<'a> {
+pub struct Tree<'a> {
     pub(crate) spans: &'a [Span],
     parents: Vec<Option<u32>>,
     /// Whether a request is one of its own, although its span names a parent.
@@ -20,7 +20,7 @@ pub(crate) struct Tree<'a> {
 }
 
 impl<'a> Tree<'a> {
-    pub(crate) fn new(spans: &'a [Span], clients: &'a [bool]) -> Self {
+    pub fn new(spans: &'a [Span], clients: &'a [bool]) -> Self {
         let mut by_id: Vec<(u64, u32)> = (0u32..).zip(spans).map(|(at, s)| (s.id, at)).collect();
         by_id.sort_unstable();
         let of_id = |id: u64| {
@@ -69,7 +69,7 @@ impl<'a> Tree<'a> {
         }
     }
 
-    pub(crate) fn parent(&self, at: u32) -> Option<u32> {
+    pub fn parent(&self, at: u32) -> Option<u32> {
         self.parents[at as usize]
     }
 
@@ -78,7 +78,7 @@ impl<'a> Tree<'a> {
         self.span(at).parent == 0 || self.detached[at as usize]
     }
 
-    pub(crate) fn children(&self, at: u32) -> &[u32] {
+    pub fn children(&self, at: u32) -> &[u32] {
         let [first, end] = [at as usize, at as usize + 1].map(|i| self.first_child[i] as usize);
         &self.children[first..end]
     }
@@ -101,7 +101,7 @@ impl<'a> Tree<'a> {
 
     /// Whether a request enters a service with this span: its parent belongs to another service, or is the
     /// other end of the same call, or has only delivered the message.
-    pub(crate) fn is_entry(&self, at: u32) -> bool {
+    pub fn is_entry(&self, at: u32) -> bool {
         let span = self.span(at);
         let Some(above) = self.parent(at) else {
             return true;
@@ -209,52 +209,4 @@ fn without_cycles(mut parents: Vec<Option<u32>>) -> Vec<Option<u32>> {
         }
     }
     parents
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use recordings::spans::Names;
-
-    fn span(names: &mut Names, id: u64, parent: u64, service: &str, kind: SpanKind) -> Span {
-        Span {
-            trace: 1,
-            start: id,
-            id,
-            parent,
-            duration: 10,
-            service: names.number(service),
-            kind,
-            ..Span::default()
-        }
-    }
-
-    #[test]
-    fn a_client_and_a_server_may_share_an_identifier() {
-        let mut names = Names::default();
-        let spans = [
-            span(&mut names, 1, 0, "web", SpanKind::Server),
-            span(&mut names, 2, 1, "web", SpanKind::Client),
-            span(&mut names, 2, 1, "stock", SpanKind::Server),
-            span(&mut names, 3, 2, "stock", SpanKind::Client),
-        ];
-        let none = vec![false; names.count()];
-        let tree = Tree::new(&spans, &none);
-        let parents: Vec<_> = (0..4).map(|at| tree.parent(at)).collect();
-        assert_eq!(parents, [None, Some(0), Some(1), Some(2)]);
-        let entries: Vec<u32> = (0..4).filter(|at| tree.is_entry(*at)).collect();
-        assert_eq!(entries, [0, 2]);
-        assert_eq!(tree.children(1), [2]);
-    }
-
-    #[test]
-    fn a_cycle_of_parents_is_cut() {
-        let mut names = Names::default();
-        let spans = [(1, 2), (2, 3), (3, 1), (4, 1)]
-            .map(|(id, parent)| span(&mut names, id, parent, "a", SpanKind::Unknown));
-        let none = vec![false; names.count()];
-        let tree = Tree::new(&spans, &none);
-        let roots = (0..4).filter(|at| tree.parent(*at).is_none()).count();
-        assert_eq!(roots, 1);
-    }
 }

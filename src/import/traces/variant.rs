@@ -6,11 +6,11 @@ use std::collections::BTreeMap;
 
 /// Calls, with how often each is made in one request: in parallel if they are in a group, otherwise one after
 /// the other.
-pub(super) type Group = Vec<(Target, u32)>;
+pub type Group = Vec<(Target, u32)>;
 
 /// A time within a request, which is named by its position in [`Requests::all`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct Interval {
+pub struct Interval {
     pub(crate) request: u32,
     pub(crate) start: u64,
     pub(crate) end: u64,
@@ -18,11 +18,11 @@ pub(crate) struct Interval {
 
 /// A step of a handler.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub(crate) struct Stage {
+pub struct Stage {
     /// The calls that are made there in parallel.
     pub(crate) group: Group,
     /// For each number of repetitions, the weight of the requests that had it.
-    pub(crate) times: BTreeMap<u32, u32>,
+    pub times: BTreeMap<u32, u32>,
     /// The handler's own time before the first repetition, and before the later ones.
     pub(crate) before: Vec<Interval>,
     pub(crate) between: Vec<Interval>,
@@ -35,18 +35,18 @@ pub(crate) struct Stage {
 
 /// Requests of an endpoint that make the same calls in the same order, all of them or some.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub(crate) struct Variant {
-    pub(crate) stages: Vec<Stage>,
+pub struct Variant {
+    pub stages: Vec<Stage>,
     /// The own time after the last call; one for each request.
-    pub(crate) after: Vec<Interval>,
+    pub after: Vec<Interval>,
     /// The sum of the requests' weights.
-    pub(crate) weight: u32,
+    pub weight: u32,
     /// Requests that began like this, until a failed call ended them.
-    pub(crate) cut_short: Vec<u32>,
+    pub cut_short: Vec<u32>,
 }
 
 impl Variant {
-    pub(super) fn new(shape: &[Group]) -> Self {
+    pub fn new(shape: &[Group]) -> Self {
         let stages = shape.iter().map(|group| Stage {
             group: group.clone(),
             ..Stage::default()
@@ -111,7 +111,7 @@ impl Variant {
     }
 
     /// Merges two variants if one of them makes a good part of the other's calls and no others.
-    pub(super) fn take_in(&mut self, other: &mut Self) -> bool {
+    pub fn take_in(&mut self, other: &mut Self) -> bool {
         let longer = self.stages.len() >= other.stages.len();
         let (long, short) = if longer {
             (&*self, &*other)
@@ -146,7 +146,7 @@ impl Variant {
 }
 
 impl Stage {
-    fn count(&mut self, times: u32, weight: u32) {
+    pub fn count(&mut self, times: u32, weight: u32) {
         let sum = self.times.entry(times).or_default();
         *sum = sum.saturating_add(weight);
     }
@@ -160,36 +160,5 @@ impl Stage {
         self.connects.append(&mut other.connects);
         self.held.append(&mut other.held);
         self.publishing.append(&mut other.publishing);
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn steps(text: &str) -> Vec<Group> {
-        let call = |letter: u8| vec![(Target::Endpoint(u32::from(letter)), 1)];
-        text.bytes().map(call).collect()
-    }
-
-    #[test]
-    fn a_subset_of_the_calls_is_the_same_variant() {
-        let variant = |text: &str, weight: u32| {
-            let mut variant = Variant {
-                weight,
-                ..Variant::new(&steps(text))
-            };
-            variant
-                .stages
-                .iter_mut()
-                .for_each(|stage| stage.count(1, weight));
-            variant
-        };
-        let mut all = variant("abcd", 2);
-        assert!(all.take_in(&mut variant("acd", 1)));
-        assert_eq!(all.stages[1].times, BTreeMap::from([(0, 1), (1, 2)]));
-        assert_eq!(all.weight, 3);
-        assert!(!all.take_in(&mut variant("acb", 1)));
-        assert!(!all.take_in(&mut variant("", 1)));
     }
 }

@@ -11,10 +11,10 @@ use recordings::occupancy::{Integral, MAX_HANDOVER_NS, Occupancy, Stay};
 
 use super::software::add_software;
 use super::variant::Interval;
-use crate::system::{CpuShare, Origin, Service, Sourced, System};
 use recordings::quantiles::quantile;
 use recordings::spans::{CLOCK_ERROR_NS, Name, Place};
 use std::collections::{BTreeMap, BTreeSet};
+use system::{CpuShare, Origin, Service, Sourced, System};
 
 /// What requests did to each other at one service.
 #[derive(Default)]

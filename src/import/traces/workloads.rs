@@ -4,9 +4,9 @@ use super::Traces;
 use super::parts::unweighted;
 use super::requests::{EndpointId, Requests};
 use super::simulated::Runs;
-use crate::notation::names::{self, UsedNames};
-use crate::system::{Measured, Origin, Rate, Sourced, System, Workload};
 use std::collections::BTreeMap;
+use system::notation::names::{self, UsedNames};
+use system::{Measured, Origin, Rate, Sourced, System, Workload};
 
 /// The endpoints that are called from outside, and how often. `makes_load` recognises a load generator by the
 /// name of its service: each endpoint that it calls gets a workload.

@@ -7,13 +7,13 @@ mod unreached;
 pub(crate) use unreached::{doubt_unreached, place};
 
 use crate::complete;
-use crate::notation::{digits, duration, guess, names};
-use crate::system::data::EndpointKind;
-use crate::system::{
-    Endpoint, Note, Origin, Queue, QueueKeys, Rate, Service, Sourced, System, Workload, users_of,
-};
 use policies::{Policies, Policy};
 use std::collections::BTreeSet;
+use system::data::EndpointKind;
+use system::notation::{digits, duration, guess, names};
+use system::{
+    Endpoint, Note, Origin, Queue, QueueKeys, Rate, Service, Sourced, System, Workload, users_of,
+};
 
 /// The name of the scenario with the faults that proxies inject.
 pub(crate) const INJECTED: &str = "injected";

@@ -1,7 +1,7 @@
 //! Turns the settings of calls into named policies.
 
-use crate::system::{CallSettings, Origin, Slot, Sourced, System, users_of};
 use std::collections::{BTreeMap, BTreeSet};
+use system::{CallSettings, Origin, Slot, Sourced, System, users_of};
 
 /// Whether a layer is more than an assumption, and how specific its settings are.
 type Rank = (bool, u8);

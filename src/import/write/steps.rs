@@ -2,8 +2,8 @@
 
 use super::Writer;
 use crate::complete::SEE_CPU;
-use crate::notation::{Distribution, FlowMap, digits, duration, guess};
-use crate::system::{Need, Origin, Sourced, Step};
+use system::notation::{Distribution, FlowMap, digits, duration, guess};
+use system::{Need, Origin, Sourced, Step};
 
 impl Writer<'_> {
     pub(super) fn steps(&mut self, caller: &str, steps: &[Step], depth: usize) {

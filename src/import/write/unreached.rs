@@ -1,8 +1,8 @@
 //! Finds the settings that were read, and that apply to no call of the model.
 
 use super::policies::Policies;
-use crate::system::{Origin, Service, Sourced, System, Weight};
 use std::collections::BTreeSet;
+use system::{Origin, Service, Sourced, System, Weight};
 
 const REASON: &str =
     "these settings reach no call in the model; import traces, or the files that show the calls";

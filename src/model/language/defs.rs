@@ -4,7 +4,7 @@ use serde_json::{Map, Value as Json, json};
 
 /// The named parts of a JSON Schema.
 #[derive(Default)]
-pub(crate) struct Defs {
+pub struct Defs {
     pub(super) made: Map<String, Json>,
     /// The paths of the types that were described.
     types: Vec<&'static str>,

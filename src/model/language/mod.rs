@@ -5,10 +5,10 @@ mod columns;
 pub(crate) mod decisions;
 mod defs;
 mod measured;
-mod quantity;
-mod reader;
+pub mod quantity;
+pub mod reader;
 pub(crate) mod shape;
-mod synonyms;
+pub mod synonyms;
 
 // The sections of a model, and the names and checks that they share.
 mod changes;
@@ -46,8 +46,8 @@ mod root;
 pub(crate) mod schema;
 
 // Files: a model, its scenarios, a model that is read many times, an experiment.
-pub(crate) mod experiment;
+pub mod experiment;
 pub(crate) mod file;
-pub(crate) mod template;
+pub mod template;
 pub(crate) mod variant_edits;
 pub(crate) mod variants;

@@ -15,13 +15,13 @@ const MAX: f64 = 1e18;
 const MAX_LIMITS_IN_A_ROW: usize = 3;
 
 /// The rates at every endpoint and call, and the load on every service.
-pub(super) struct Flow {
+pub struct Flow {
     /// By endpoint: requests a second.
-    pub(super) rates: Vec<f64>,
+    pub rates: Vec<f64>,
     /// By call: attempts a second.
     pub(super) carried: Vec<f64>,
     /// By service: its utilization if it accepted all requests.
-    pub(super) utilization: Vec<Utilization>,
+    pub utilization: Vec<Utilization>,
     /// By service: the rate that its admission accepts at most.
     limits: Vec<f64>,
     /// The calls, grouped by the policy state that they share.
@@ -30,14 +30,14 @@ pub(super) struct Flow {
 
 /// The load on a service as a share of its capacity; above 1 it is overloaded.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
-pub(super) struct Utilization {
+pub struct Utilization {
     pub(super) workers: f64,
     /// For `processor_sharing`.
     pub(super) cores: f64,
 }
 
 impl Utilization {
-    pub(super) fn most(self) -> f64 {
+    pub fn most(self) -> f64 {
         self.workers.max(self.cores)
     }
 }
@@ -54,7 +54,7 @@ pub(super) struct Channel {
 }
 
 impl Flow {
-    pub(super) fn new(graph: &Graph<'_>, answers: &Answers) -> Self {
+    pub fn new(graph: &Graph<'_>, answers: &Answers) -> Self {
         let mut admitted = vec![1.0; graph.sites.len()];
         let mut flow = Self::with_visits(graph, answers, &answers.visits(graph));
         // A request that a limit rejects does not come to its later steps, and so not to their limits.

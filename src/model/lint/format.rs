@@ -3,7 +3,7 @@
 use clock::Duration;
 
 /// A time in nanoseconds, rounded up so that it stays above what it is compared with.
-pub(super) fn format_ns(ns: f64) -> String {
+pub fn format_ns(ns: f64) -> String {
     // A duration would show NaN as 0.
     debug_assert!(!ns.is_nan());
     if ns >= 1e18 {
@@ -13,17 +13,17 @@ pub(super) fn format_ns(ns: f64) -> String {
 }
 
 /// A rate per second.
-pub(super) fn rate(per_second: f64) -> String {
+pub fn rate(per_second: f64) -> String {
     format!("{}/s", figure(per_second))
 }
 
 /// A plain number.
-pub(super) fn figure(x: f64) -> String {
+pub fn figure(x: f64) -> String {
     rounded(x, f64::round).to_string()
 }
 
 /// A plain number, rounded up.
-pub(super) fn at_least(x: f64) -> String {
+pub fn at_least(x: f64) -> String {
     rounded(x, f64::ceil).to_string()
 }
 
@@ -40,26 +40,4 @@ fn rounded(x: f64, to: fn(f64) -> f64) -> f64 {
     }
     let parts = libm::pow(10.0, f64::from(2 - digits));
     to(x * parts * (1.0 - 1e-12)) / parts
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn three_digits() {
-        assert_eq!(figure(1.333_333), "1.33");
-        assert_eq!(figure(0.05), "0.05");
-        assert_eq!(figure(123_456.0), "123000");
-        assert_eq!(at_least(1.000_1), "1.01");
-        assert_eq!(at_least(1.25), "1.25");
-        assert_eq!(rate(0.001_234_56), "0.00123/s");
-        assert_eq!(format_ns(24_510_000.0), "24.6ms");
-        assert_eq!(format_ns(24_500_000.0), "24.5ms");
-        assert_eq!(format_ns(3.0), "3ns");
-        assert_eq!(format_ns(0.0), "0s");
-        assert_eq!(format_ns(1e9 + 1.0), "1.01s");
-        assert_eq!(format_ns(90.0 * 1e9), "90s");
-        assert_eq!(format_ns(f64::INFINITY), "an unlimited time");
-    }
 }

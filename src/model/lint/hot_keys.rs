@@ -82,7 +82,7 @@ fn hashes(service: &Service) -> bool {
 }
 
 /// The share of the most frequent key: 1 ÷ Σ k^-zipf.
-fn hottest_share(keys: Keys) -> f64 {
+pub fn hottest_share(keys: Keys) -> f64 {
     let weight = |k: f64| libm::pow(k, -keys.zipf);
     let head: f64 = (1..=keys.count.min(TERMS)).map(|k| weight(k.into())).sum();
     let [from, to] = [TERMS, keys.count.max(TERMS)].map(|k| f64::from(k) + 0.5);
@@ -157,26 +157,5 @@ pub(super) fn check(
         );
         let path = format!("services.{}.balancer", service.name);
         out.warn(&rules::HOT_INSTANCE, &path, message, None);
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_share_of_the_hottest_key_follows_zipfs_law() {
-        // The harmonic number of a million, π² ÷ 6, and 1 + 1/4 + 1/9.
-        let sums = [
-            (1, 3.0, 1.0),
-            (5_000, 0.0, 5_000.0),
-            (1_000_000, 1.0, 14.392_727),
-            (u32::MAX, 2.0, 1.644_934),
-            (3, 2.0, 49.0 / 36.0),
-        ];
-        for (count, zipf, sum) in sums {
-            let share = hottest_share(Keys { count, zipf });
-            assert!((share * sum - 1.0).abs() < 1e-6, "{count}, {zipf}: {share}");
-        }
     }
 }

@@ -7,16 +7,16 @@
 //! [`graph`] has the calls of a model, [`answer`] how long they take, and [`flow`] how many there are. [`rules`] names
 //! every warning, and [`relations`] has those about settings that conflict; the other files each check one subject.
 
-mod answer;
+pub mod answer;
 mod balancing;
 mod breakers;
 mod consumers;
 mod discovery;
 mod endless;
-mod flow;
-mod format;
-mod graph;
-mod hot_keys;
+pub mod flow;
+pub mod format;
+pub mod graph;
+pub mod hot_keys;
 mod latency;
 mod layers;
 mod load;
@@ -34,8 +34,6 @@ mod standby;
 mod startup;
 mod tails;
 mod tenants;
-#[cfg(test)]
-mod tests;
 mod timeouts;
 mod transactions;
 mod unused;

@@ -4,7 +4,7 @@ use crate::syntax::report::DiagnosticKind;
 
 /// A range of bytes in one of the texts of a model. Spans are ordered by text, start and end.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(crate) struct Span {
+pub struct Span {
     /// 0 is the file; the `--set`s follow in order.
     pub(crate) source: u32,
     pub(crate) start: u32,
@@ -15,7 +15,7 @@ pub(crate) struct Span {
 
 impl Span {
     /// The very beginning of the file.
-    pub(crate) const START: Self = Self {
+    pub const START: Self = Self {
         source: 0,
         start: 0,
         end: 0,
@@ -30,10 +30,10 @@ impl Span {
 
 /// A mistake.
 #[derive(Clone, Debug)]
-pub(crate) struct Problem {
+pub struct Problem {
     pub(crate) span: Span,
-    pub(crate) message: String,
-    pub(crate) help: Option<String>,
+    pub message: String,
+    pub help: Option<String>,
     pub(crate) kind: DiagnosticKind,
     /// Related places.
     pub(crate) notes: Vec<(Span, String)>,

@@ -19,7 +19,7 @@ const UNITS: [(&str, u64); 7] = [
     ("h", 3_600_000_000_000),
     ("d", 86_400_000_000_000),
 ];
-pub(crate) const UNIT_LIST: &str = "the units are `ns`, `us`, `ms`, `s`, `m`, `h` and `d`";
+pub const UNIT_LIST: &str = "the units are `ns`, `us`, `ms`, `s`, `m`, `h` and `d`";
 
 /// What a quantity measures.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -61,7 +61,7 @@ pub fn parse_quantity(text: &str) -> Option<(Dimension, f64)> {
 }
 
 /// Reads an amount of memory, such as `512MiB` or `2G`.
-pub(crate) fn parse_bytes(text: &str) -> Option<u64> {
+pub fn parse_bytes(text: &str) -> Option<u64> {
     // Each is a thousand times the one before, or 1024 times with an `i`.
     const PREFIXES: [&str; 4] = ["K", "M", "G", "T"];
     const MAX_BYTES: f64 = 1e18;
@@ -161,7 +161,7 @@ fn unit_size(number: &str, unit: &str) -> Result<u64, String> {
 
 /// A regular expression for what [`parse_duration`] reads: units fall, and only the last number has a
 /// fraction.
-pub(crate) fn duration_pattern() -> String {
+pub fn duration_pattern() -> String {
     let names = UNITS.map(|(name, _)| name);
     let mut forms = Vec::new();
     let mut longer = String::new();

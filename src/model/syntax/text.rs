@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 /// A text that is safe to print: characters that control a terminal or change the direction of writing are
 /// replaced by others of the same number of bytes, so that places in it stay.
-pub(crate) fn sanitized(text: &str) -> Cow<'_, str> {
+pub fn sanitized(text: &str) -> Cow<'_, str> {
     if !text.chars().any(is_unsafe_to_print) {
         return Cow::Borrowed(text);
     }
@@ -28,17 +28,4 @@ fn is_unsafe_to_print(ch: char) -> bool {
 pub(crate) fn is_odd_space(ch: char) -> bool {
     let unseen = matches!(ch, '\u{200b}' | '\u{2060}' | '\u{feff}');
     unseen || ch.is_whitespace() && !ch.is_ascii()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn terminal_control_characters_are_replaced() {
-        let text = "a\u{1b}[31mb\u{9b}2Jc\u{202e}d\te\n";
-        let shown = sanitized(text);
-        assert_eq!(shown, "a?[31mb¿2Jc\u{fffd}d\te\n");
-        assert_eq!(shown.len(), text.len());
-    }
 }

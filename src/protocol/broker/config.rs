@@ -110,7 +110,7 @@ pub struct Backoff {
 
 impl Backoff {
     /// The delay after this many failures, at least 1.
-    pub(super) fn after(&self, failures: u32) -> Duration {
+    pub fn after(&self, failures: u32) -> Duration {
         // Powers by multiplication give the same bits on every machine. After this many, any factor
         // above 1 has reached the maximum.
         const MAX_EXPONENT: u32 = 2_000;
@@ -175,7 +175,7 @@ pub enum ConfigError {
 impl Config {
     /// # Errors
     /// If a value is out of range.
-    pub(super) fn check(&self) -> Result<(), ConfigError> {
+    pub fn check(&self) -> Result<(), ConfigError> {
         let numbers = [
             ("groups", self.groups),
             ("prefetch", self.prefetch),
@@ -190,45 +190,5 @@ impl Config {
             return Err(ConfigError::Factor);
         }
         Ok(())
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn delays_grow_to_the_most() {
-        let ms = Duration::from_millis;
-        let backoff = Backoff {
-            initial: ms(100),
-            factor: 2.0,
-            max: ms(500),
-        };
-        let delays: Vec<_> = [1, 2, 3, 4, 5, u32::MAX].map(|n| backoff.after(n)).into();
-        assert_eq!(
-            delays,
-            [ms(100), ms(200), ms(400), ms(500), ms(500), ms(500)]
-        );
-        let none = Config::default().backoff;
-        assert_eq!(none.after(7), Duration::ZERO);
-    }
-
-    #[test]
-    fn what_is_out_of_range_is_refused() {
-        let with = |change: fn(&mut Config)| {
-            let mut config = Config::default();
-            change(&mut config);
-            config.check()
-        };
-        assert_eq!(with(|_| ()), Ok(()));
-        assert_eq!(with(|c| c.groups = 0), Err(ConfigError::Nothing("groups")));
-        let deliveries = with(|c| c.max_deliveries = Some(0));
-        assert_eq!(deliveries, Err(ConfigError::Nothing("max_deliveries")));
-        assert_eq!(with(|c| c.backoff.factor = 0.5), Err(ConfigError::Factor));
-        assert_eq!(
-            with(|c| c.backoff.factor = f64::NAN),
-            Err(ConfigError::Factor)
-        );
     }
 }

@@ -71,9 +71,9 @@
 mod assignment;
 mod backlog;
 mod checker;
-mod config;
-mod coordinator;
-mod deduplicator;
+pub mod config;
+pub mod coordinator;
+pub mod deduplicator;
 mod deliver;
 mod expiry;
 mod group;

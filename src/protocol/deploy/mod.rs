@@ -7,8 +7,8 @@
 
 mod detect;
 mod rollback;
-mod scale;
-mod update;
+pub mod scale;
+pub mod update;
 
 pub use detect::{Detector, Signal};
 pub use rollback::{Delay, End, Next, Plan, Rollback, Task};

@@ -5,9 +5,9 @@ use foca::{Codec, Header, Member, Message, State};
 
 /// A member's address and start time. Of two identities with the same address, the later one is valid.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) struct Identity {
-    pub(super) address: u32,
-    pub(super) since: u64,
+pub struct Identity {
+    pub address: u32,
+    pub since: u64,
 }
 
 impl foca::Identity for Identity {
@@ -30,14 +30,14 @@ impl foca::Identity for Identity {
 /// The bytes are no message of this codec, or there is no room for one.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
 #[error("invalid gossip message, or buffer too small")]
-pub(super) struct Unreadable;
+pub struct Unreadable;
 
 /// The codec.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Plain;
+pub struct Plain;
 
 const IDENTITY: usize = 4 + 8;
-const MEMBER: usize = IDENTITY + 2 + 1;
+pub const MEMBER: usize = IDENTITY + 2 + 1;
 
 impl Codec<Identity> for Plain {
     type Error = Unreadable;
@@ -175,78 +175,4 @@ fn identity(buf: &mut impl Buf) -> Result<Identity, Unreadable> {
 
 fn number(buf: &mut impl Buf) -> Result<u8, Unreadable> {
     buf.try_get_u8().map_err(|_| Unreadable)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    const ONE: Identity = Identity {
-        address: 7,
-        since: 1 << 40,
-    };
-    const OTHER: Identity = Identity {
-        address: u32::MAX,
-        since: 0,
-    };
-
-    #[test]
-    fn every_message_is_read_as_it_was_written() {
-        let probe_number = 255;
-        let messages = [
-            Message::Ping(1),
-            Message::Ack(2),
-            Message::PingReq {
-                target: ONE,
-                probe_number,
-            },
-            Message::IndirectPing {
-                origin: ONE,
-                probe_number,
-            },
-            Message::IndirectAck {
-                target: OTHER,
-                probe_number,
-            },
-            Message::ForwardedAck {
-                origin: OTHER,
-                probe_number,
-            },
-            Message::Announce,
-            Message::Feed,
-            Message::Gossip,
-            Message::Broadcast,
-            Message::TurnUndead,
-        ];
-        for message in messages {
-            let header = Header {
-                src: ONE,
-                src_incarnation: 513,
-                dst: OTHER,
-                message,
-            };
-            let mut bytes = Vec::new();
-            Plain.encode_header(&header, &mut bytes).unwrap();
-            let mut rest = &bytes[..];
-            assert_eq!(Plain.decode_header(&mut rest), Ok(header));
-            assert!(rest.is_empty());
-            for cut in 0..bytes.len() {
-                assert_eq!(Plain.decode_header(&bytes[..cut]), Err(Unreadable));
-            }
-        }
-    }
-
-    #[test]
-    fn a_member_that_does_not_fit_leaves_nothing_behind() {
-        for state in [State::Alive, State::Suspect, State::Down] {
-            let member = Member::new(ONE, 3, state);
-            let mut bytes = Vec::new();
-            Plain.encode_member(&member, &mut bytes).unwrap();
-            assert_eq!(bytes.len(), MEMBER);
-            assert_eq!(Plain.decode_member(&bytes[..]), Ok(member.clone()));
-            let mut small = Vec::new().limit(MEMBER - 1);
-            assert_eq!(Plain.encode_member(&member, &mut small), Err(Unreadable));
-            assert!(small.get_ref().is_empty());
-        }
-    }
 }

@@ -28,7 +28,7 @@
 //!   4.3); the first probe by any member comes after e/(e − 1) ≈ 1.58 periods on average in
 //!   large groups (section 3.1).
 
-mod codec;
+pub mod codec;
 mod gossip;
 mod health;
 mod lease;

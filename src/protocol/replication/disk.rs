@@ -7,7 +7,7 @@ use super::Token;
 use std::collections::VecDeque;
 
 /// The contents of a disk.
-pub(crate) trait Stored {
+pub trait Stored {
     /// A change to the contents.
     type Write: core::fmt::Debug;
 
@@ -17,7 +17,7 @@ pub(crate) trait Stored {
 
 /// A disk.
 #[derive(Debug)]
-pub(crate) struct Disk<S: Stored> {
+pub struct Disk<S: Stored> {
     stable: S,
     writes: VecDeque<S::Write>,
     /// The forced writes in progress, each with the total number of writes that will then be stable.
@@ -29,7 +29,7 @@ pub(crate) struct Disk<S: Stored> {
 }
 
 impl<S: Stored> Disk<S> {
-    pub(crate) fn new(stable: S) -> Self {
+    pub fn new(stable: S) -> Self {
         Self {
             stable,
             writes: VecDeque::new(),
@@ -41,18 +41,18 @@ impl<S: Stored> Disk<S> {
     }
 
     /// The stable contents, which survive a crash.
-    pub(crate) fn stable(&self) -> &S {
+    pub fn stable(&self) -> &S {
         &self.stable
     }
 
     /// Writes without forcing: the change becomes stable with a later [`Self::force`].
-    pub(crate) fn write(&mut self, write: S::Write) {
+    pub fn write(&mut self, write: S::Write) {
         self.writes.push_back(write);
         self.written += 1;
     }
 
     /// Starts a forced write of everything written so far. Tokens are unique, also across crashes.
-    pub(crate) fn force(&mut self) -> Token {
+    pub fn force(&mut self) -> Token {
         let token = Token(self.next);
         self.next += 1;
         self.forces.push_back((token, self.written));
@@ -60,7 +60,7 @@ impl<S: Stored> Disk<S> {
     }
 
     /// A forced write has completed, and with it all earlier ones. Returns `false` if none of them was in progress.
-    pub(crate) fn forced(&mut self, token: Token) -> bool {
+    pub fn forced(&mut self, token: Token) -> bool {
         let mut known = false;
         while let Some(&(first, covers)) = self.forces.front() {
             if first > token {
@@ -79,54 +79,9 @@ impl<S: Stored> Disk<S> {
     }
 
     /// Loses the writes that are not stable.
-    pub(crate) fn crash(&mut self) {
+    pub fn crash(&mut self) {
         self.writes.clear();
         self.forces.clear();
         self.settled = self.written;
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    impl Stored for Vec<u32> {
-        type Write = u32;
-        fn apply(&mut self, write: u32) {
-            self.push(write);
-        }
-    }
-
-    #[test]
-    fn a_force_covers_what_was_written_before_it_was_asked_for() {
-        let mut disk = Disk::new(Vec::new());
-        disk.write(1);
-        let first = disk.force();
-        disk.write(2);
-        let second = disk.force();
-        disk.write(3);
-        assert!(disk.forced(first));
-        assert_eq!(disk.stable(), &[1]);
-        assert!(disk.forced(second));
-        assert_eq!(disk.stable(), &[1, 2]);
-        disk.crash();
-        disk.write(4);
-        let third = disk.force();
-        assert!(disk.forced(third));
-        assert_eq!(disk.stable(), &[1, 2, 4]);
-    }
-
-    #[test]
-    fn a_force_of_before_a_crash_does_nothing() {
-        let mut disk = Disk::new(Vec::new());
-        disk.write(1);
-        let lost = disk.force();
-        disk.crash();
-        disk.write(2);
-        let token = disk.force();
-        assert!(!disk.forced(lost));
-        assert_eq!(disk.stable(), &Vec::<u32>::new());
-        assert!(disk.forced(token));
-        assert_eq!(disk.stable(), &[2]);
     }
 }

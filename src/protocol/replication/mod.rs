@@ -15,7 +15,7 @@
 mod checker;
 mod config;
 #[cfg(any(feature = "raft", feature = "paxos"))]
-mod disk;
+pub mod disk;
 #[cfg(feature = "paxos")]
 pub mod paxos;
 pub mod primary_backup;

@@ -2,18 +2,18 @@
 //! that limit the load with their objectives, the loads that miss any objective, and today's load.
 
 use super::{FARTHEST, misses_at_any_load, name};
-use crate::media::Error;
-use crate::media::chart::picture::{Body, Picture};
-use crate::media::chart::plot::axis::{extent, plottable};
-use crate::media::chart::plot::{
+use itertools::Itertools;
+use media::Error;
+use media::chart::picture::{Body, Picture};
+use media::chart::plot::axis::{extent, plottable};
+use media::chart::plot::{
     Axis, Band, Color, Curve, CurveKind, FAILING, Plot, Rule, Shade, ValueFormat, failing_up_to,
     measure, places, values,
 };
-use crate::media::chart::round::round_log_range;
-use crate::media::chart::{Chart, slide};
-use crate::units;
-use crate::units::only_if;
-use itertools::Itertools;
+use media::chart::round::round_log_range;
+use media::chart::{Chart, slide};
+use media::units;
+use media::units::only_if;
 use study::capacity::{Bounded, Capacity, Case, LoadRecord, Outcome};
 use study::objectives::Objective;
 use study::record::Estimate;
@@ -40,7 +40,7 @@ struct System<'a> {
 }
 
 /// Latency and availability.
-pub(crate) fn pictures(record: &Capacity) -> Vec<Picture> {
+pub fn pictures(record: &Capacity) -> Vec<Picture> {
     of_designs(&[("", record)])
 }
 
@@ -334,7 +334,7 @@ fn plot(
 ///
 /// # Errors
 /// When one cannot be drawn, which is a defect of this crate.
-pub(crate) fn draw(record: &Capacity) -> Result<Vec<Chart>, Error> {
+pub fn draw(record: &Capacity) -> Result<Vec<Chart>, Error> {
     slide::draw_all(&pictures(record), &alarm(record))
 }
 

@@ -2,13 +2,13 @@
 
 use super::chart;
 use super::page::answer;
-use crate::media::chart::{Chart, slide};
-use crate::media::data::DataTable;
-use crate::media::document::{Cell, Document, Media, Table};
-use crate::media::{Error, File};
-use crate::style::Tone;
-use crate::units::{load, three_digits};
-use crate::words::capital;
+use media::chart::{Chart, slide};
+use media::data::DataTable;
+use media::document::{Cell, Document, Media, Table};
+use media::style::Tone;
+use media::units::{load, three_digits};
+use media::words::capital;
+use media::{Error, File};
 use study::capacity::{Capacity, Case};
 
 /// A design by its name. The first is the baseline.

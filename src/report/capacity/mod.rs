@@ -1,15 +1,15 @@
 //! A capacity as files and charts: the answer in words, and the curve as a table, CSV and charts.
 
-pub(crate) mod chart;
+pub mod chart;
 pub(crate) mod designs;
 mod page;
 
 pub use page::capacity_document;
 pub(crate) use page::{FARTHEST, is_overloaded, misses_at_any_load, name};
 
-use crate::media::chart::Chart;
-use crate::media::data::{Cells, DataTable};
-use crate::media::{Error, File};
+use media::chart::Chart;
+use media::data::{Cells, DataTable};
+use media::{Error, File};
 use study::Unit;
 use study::capacity::{Capacity, LoadRecord};
 use study::record::Estimate;
@@ -70,6 +70,3 @@ fn figures(record: &Capacity, point: &LoadRecord) -> Vec<(String, Unit, Estimate
     }
     figures
 }
-
-#[cfg(test)]
-pub(crate) mod tests;

@@ -1,16 +1,16 @@
 //! The document of a capacity: the answer for the system as it is and for each loss, then the curves.
 
 use super::chart;
-use crate::media::chart::plot::ValueFormat;
-use crate::media::document::{Cell, Document, Media, Role, Table};
 use crate::sections::advice;
-use crate::style::{Tone, verdict_mark};
-use crate::units::interval::figure_within;
-use crate::units::{
+use media::chart::plot::ValueFormat;
+use media::document::{Cell, Document, Media, Role, Table};
+use media::style::{Tone, verdict_mark};
+use media::units::interval::figure_within;
+use media::units::{
     self, availability, figure, joined, load, load_between, load_so_far, objective_name, only_if,
     percent, quoted, rate, required, seconds, three_digits,
 };
-use crate::words::capital;
+use media::words::capital;
 use study::Unit;
 use study::capacity::{Capacity, Case, LoadRecord, Outcome};
 use study::objectives::{Objective, Verdict};
@@ -117,7 +117,7 @@ pub(super) fn answer(record: &Capacity, case: &Case) -> ((Tone, String), Vec<Str
         limits,
         shortfall(record, case),
         degraded,
-        busiest.map(crate::words::bottleneck::words),
+        busiest.map(media::words::bottleneck::words),
         relief,
         lost,
         unaware,

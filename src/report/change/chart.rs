@@ -2,10 +2,10 @@
 
 use super::{difference, headline, title};
 use crate::compare::chart::around_zero;
-use crate::media::Error;
-use crate::media::chart::picture::{Body, Column, Interval, Picture};
-use crate::media::chart::plot::{Color, measure};
-use crate::media::chart::{Chart, slide};
+use media::Error;
+use media::chart::picture::{Body, Column, Interval, Picture};
+use media::chart::plot::{Color, measure};
+use media::chart::{Chart, slide};
 use study::Unit;
 use study::change::{Change, ChangeOutcome, ChangedFigure};
 

@@ -2,15 +2,15 @@
 
 pub(crate) mod chart;
 
-use crate::media::chart::Chart;
-use crate::media::data::DataTable;
-use crate::media::document::{Document, Media};
-use crate::media::{Error, File};
 use crate::sections::consequences;
-use crate::style::Tone;
-use crate::units::amount::Amount;
-use crate::units::{joined, listed, only_if, plural};
-use crate::words::metric::{from_to, metric};
+use media::chart::Chart;
+use media::data::DataTable;
+use media::document::{Document, Media};
+use media::style::Tone;
+use media::units::amount::Amount;
+use media::units::{joined, listed, only_if, plural};
+use media::words::metric::{from_to, metric};
+use media::{Error, File};
 use study::change::{Change, ChangeCase, ChangeOutcome, ChangedFigure};
 
 /// The most changes and remarks that a summary shows.

@@ -2,11 +2,11 @@
 
 use super::decision::Answered;
 use super::page;
-use crate::media::document::{Document, Media, Table};
-use crate::media::html::topology;
-use crate::units::{joined, listed, only_if, plural, required, seconds};
-use crate::words::slo::label_of;
 use itertools::{Itertools, chain};
+use media::document::{Document, Media, Table};
+use media::html::topology;
+use media::units::{joined, listed, only_if, plural, required, seconds};
+use media::words::slo::label_of;
 use study::compare::Comparison;
 use study::record::{LinkKind, Node, NodeKind, Topology};
 

@@ -3,23 +3,23 @@
 
 use super::changes;
 use super::sentences::{effect_size, is_doubtful, is_noticed, is_significant, key, several};
-use crate::media::Error;
-use crate::media::chart::picture::{Body, Column, Interval, Picture};
-use crate::media::chart::plot::{Axis, Color, measure};
-use crate::media::chart::round::{decimals, multiples, round_step};
-use crate::media::chart::{Chart, slide};
-use crate::units::amount::{Amount, scale, with_unit};
-use crate::units::{listed, only_if};
-use crate::words::metric::metric;
-use crate::words::slo::missing;
 use itertools::Itertools;
+use media::Error;
+use media::chart::picture::{Body, Column, Interval, Picture};
+use media::chart::plot::{Axis, Color, measure};
+use media::chart::round::{decimals, multiples, round_step};
+use media::chart::{Chart, slide};
+use media::units::amount::{Amount, scale, with_unit};
+use media::units::{listed, only_if};
+use media::words::metric::metric;
+use media::words::slo::missing;
 use study::compare::{Comparison, Difference, SettingRecord, Verdict};
 use study::{Kind, Unit};
 
 /// Of more metrics, those with the largest differences are drawn, and those of users first.
 const MAX_METRICS: usize = 6;
 
-pub(crate) fn picture(record: &Comparison) -> Picture {
+pub fn picture(record: &Comparison) -> Picture {
     let names: Vec<&str> = record.settings.iter().map(|s| s.name.as_str()).collect();
     let (first, rest) = names.split_first().unwrap_or((&"", &[]));
     let rows = Vec::from_iter(record.settings.iter().skip(1).map(|one| label(record, one)));
@@ -144,7 +144,7 @@ pub(crate) fn draw(record: &Comparison) -> Result<Chart, Error> {
 }
 
 /// The settings that miss their objectives: one that is better than the first may still be not good enough.
-pub(super) fn alarm(record: &Comparison) -> String {
+pub fn alarm(record: &Comparison) -> String {
     let settings = record.settings.iter();
     let missed = settings.filter(|one| {
         one.objectives
@@ -155,41 +155,5 @@ pub(super) fn alarm(record: &Comparison) -> String {
         [] => String::new(),
         [one] => format!("{one} misses an SLO"),
         ref many => missing(many.len(), record.settings.len(), "settings"),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::compare::tests as compared;
-    use crate::media::chart::slide::tests::labels;
-    use study::objectives::{Compliance, Verdict};
-
-    #[test]
-    fn differences_have_one_line_of_zero() {
-        let mut record = compared::record(vec![
-            compared::availability(0.021, 0.003),
-            compared::p99(-340.0, 11.0),
-        ]);
-        let labels = labels(&picture(&record), "");
-        let zeros = Vec::from_iter(
-            labels
-                .iter()
-                .filter(|label| label.text == "0")
-                .map(|label| label.across.0),
-        );
-        assert!(
-            matches!(zeros[..], [a, b] if (a - b).abs() < 0.25),
-            "{zeros:?}"
-        );
-
-        // Better in everything is not good enough.
-        assert_eq!(alarm(&record), "");
-        record.settings[1].objectives = Some(Compliance {
-            verdict: Verdict::Missed,
-            sure: true,
-            objectives: Vec::new(),
-        });
-        assert_eq!(alarm(&record), "B misses an SLO");
     }
 }

@@ -2,16 +2,16 @@
 
 use super::over_time::OverTime;
 use super::{appendix, chart, map};
-use crate::media::chart::slide;
-use crate::media::data::DataTable;
-use crate::media::document::{Document, Media};
-use crate::media::{Error, File};
 use crate::sections::consequences::{self, Rows, headline, price};
 use crate::sections::{assumptions, criteria};
-use crate::style::Tone;
-use crate::units::{listed, only_if, plural, quoted, required};
-use crate::words::slo::label_of;
 use itertools::{Itertools, chain};
+use media::chart::slide;
+use media::data::DataTable;
+use media::document::{Document, Media};
+use media::style::Tone;
+use media::units::{listed, only_if, plural, quoted, required};
+use media::words::slo::label_of;
+use media::{Error, File};
 use study::objectives::Verdict;
 use study::{Consequences, DecisionContext, Described, MetricKey, ScenarioTable, TableRow, Unit};
 
@@ -335,7 +335,7 @@ impl Answered {
         let all = rows
             .iter()
             .flat_map(|row| texts(row).into_iter().map(|text| (text, &row.name)));
-        Vec::from_iter(crate::words::by_key(all).into_iter().map(|(text, own)| {
+        Vec::from_iter(media::words::by_key(all).into_iter().map(|(text, own)| {
             match quoted(&own, CHANGES_ON_PAGE).filter(|_| own.len() < rows.len()) {
                 Some(names) => format!("{text} (in {names})"),
                 None => text,

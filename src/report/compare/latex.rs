@@ -2,10 +2,10 @@
 
 use super::decision::{Answered, unit};
 use super::page::warnings;
-use crate::media::latex::{Latex, PaperColumn, PaperTable};
-use crate::units::{only_if, recovered_of, recovery_time};
-use crate::words::metric::{is_maximum, metric};
 use itertools::{Itertools, iproduct};
+use media::latex::{Latex, PaperColumn, PaperTable};
+use media::units::{only_if, recovered_of, recovery_time};
+use media::words::metric::{is_maximum, metric};
 use std::collections::BTreeMap;
 
 use study::record::Estimate;

@@ -1,13 +1,13 @@
 //! The SLO at stake for each setting in each scenario, as a map.
 
 use super::decision::Answered;
-use crate::media::chart::picture::{Body, Cell, Map, Maps, Picture};
-use crate::media::chart::plot::Color;
 use crate::sections::criteria::shade;
 use crate::sections::slo_cells::{short_percent, signs, slo_cell};
-use crate::units::{NOTHING, joined, only_if};
-use crate::words::slo::label_of;
 use itertools::Itertools;
+use media::chart::picture::{Body, Cell, Map, Maps, Picture};
+use media::chart::plot::Color;
+use media::units::{NOTHING, joined, only_if};
+use media::words::slo::label_of;
 use paint::color::WHITE;
 use study::objectives::{Compliance, Objective, Verdict};
 use study::{Figure, MetricKey, ScenarioTable, TableColumn, TableRow, at_stake};

@@ -1,22 +1,22 @@
 //! A comparison as files: verdicts in words, their figures, tables and a chart.
 
 mod appendix;
-pub(crate) mod chart;
+pub mod chart;
 pub(crate) mod decision;
 pub(crate) mod latex;
 mod map;
 mod over_time;
-pub(crate) mod overall;
+pub mod overall;
 mod page;
 
-pub(crate) mod sentences;
+pub mod sentences;
 
 pub use page::compare_document;
 pub(crate) use page::{changes, verdicts, with_opening};
 
-use crate::media::data::DataTable;
-use crate::media::{Error, File};
 use itertools::iproduct;
+use media::data::DataTable;
+use media::{Error, File};
 use study::compare::{Comparison, SettingRecord};
 
 /// The tables and the chart of a comparison.
@@ -105,6 +105,3 @@ fn difference_table(all: &[InScenario<'_>]) -> Result<File, Error> {
         })
         .csv("differences")
 }
-
-#[cfg(test)]
-pub(crate) mod tests;

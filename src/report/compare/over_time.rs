@@ -1,15 +1,15 @@
 //! The settings of a comparison over time, as lines in the same panels.
 
-use crate::media::chart::picture::{Body, Picture};
-use crate::media::chart::plot::{
+use itertools::{Itertools, chain};
+use media::chart::picture::{Body, Picture};
+use media::chart::plot::{
     Axis, Band, Color, Curve, CurveKind, Pattern, Plot, Shade, ValueFormat, places, values,
 };
-use crate::media::document::{Document, Media, WIDE};
-use crate::media::sparkline;
-use crate::style::Tone;
-use crate::units::{clock, joined, only_if, plural};
-use crate::words::shorten::clean;
-use itertools::{Itertools, chain};
+use media::document::{Document, Media, WIDE};
+use media::sparkline;
+use media::style::Tone;
+use media::units::{clock, joined, only_if, plural};
+use media::words::shorten::clean;
 use std::collections::BTreeMap;
 use study::compare::Comparison;
 use study::record::Estimate;
@@ -51,7 +51,7 @@ struct Panel<'a> {
 impl<'a> OverTime<'a> {
     /// One for each scenario that separates the settings. That of a comparison which `is_single` has no name of its own.
     pub(super) fn of_table(table: &'a ScenarioTable, is_single: bool) -> Vec<Self> {
-        let stem = |name: &str| crate::media::chart::stem("", name).to_lowercase();
+        let stem = |name: &str| media::chart::stem("", name).to_lowercase();
         let stems = table.scenarios.iter().map(|row| stem(&row.name)).counts();
         let charts = table.scenarios.iter().zip(1..).filter_map(|(row, number)| {
             let all = table.settings.iter();

@@ -3,25 +3,25 @@
 use super::sentences::{
     effect_size, is_consistency, is_doubtful, is_implied, is_load, is_significant, key, several,
 };
-use crate::style::Tone;
-use crate::units::listed;
-use crate::words::metric::{from_to, metric};
+use media::style::Tone;
+use media::units::listed;
+use media::words::metric::{from_to, metric};
 use study::compare::{Comparison, Difference, SettingRecord, Verdict};
 use study::objectives::Compliance;
 use study::objectives::Verdict::{Met, Missed};
 use study::{Figure, Kind, at_stake};
 
 /// The title of a setting.
-pub(crate) struct Overall<'r> {
+pub struct Overall<'r> {
     pub(crate) tone: Tone,
     /// `better: availability rises from 83.4 % to 100 %`.
-    pub(crate) words: String,
+    pub words: String,
     /// The largest of the differences that decide.
-    pub(crate) largest: Option<&'r Difference>,
+    pub largest: Option<&'r Difference>,
 }
 
 /// The differences of a setting in a few words.
-pub(crate) fn overall<'r>(record: &'r Comparison, setting: &SettingRecord) -> Overall<'r> {
+pub fn overall<'r>(record: &'r Comparison, setting: &SettingRecord) -> Overall<'r> {
     let all = Vec::from_iter(
         record
             .differences

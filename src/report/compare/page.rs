@@ -6,11 +6,11 @@ use super::sentences::{
     effect_size, is_consistency, is_doubtful, is_implied, is_load, is_significant, key, p_value,
     repeated_call, several, signed, verdict,
 };
-use crate::media::document::{Cell, Document, Media, Table};
-use crate::style::{Tone, verdict_mark};
-use crate::units::{NOTHING, bound, figure, plural, seconds, three_digits};
-use crate::words::metric::{is_maximum, metric};
-use crate::words::shorten::broken;
+use media::document::{Cell, Document, Media, Table};
+use media::style::{Tone, verdict_mark};
+use media::units::{NOTHING, bound, figure, plural, seconds, three_digits};
+use media::words::metric::{is_maximum, metric};
+use media::words::shorten::broken;
 use study::compare::{Comparison, Difference, SettingRecord, Verdict};
 use study::objectives::{self, ObjectiveVerdict};
 use study::{Figure, Kind};
@@ -97,7 +97,7 @@ pub(crate) fn with_opening(
             .iter()
             .any(|it| key(it).harm() == Some(objectives::Harm::Lost) && is_significant(it))
         {
-            doc.note(&format!("delay: {}", crate::words::slo::LOST_MESSAGES));
+            doc.note(&format!("delay: {}", media::words::slo::LOST_MESSAGES));
         }
         if record.differences.iter().any(|d| is_maximum(&d.metric)) {
             doc.note("In a pair, a maximum is the mean of the maxima of the runs.");

@@ -1,9 +1,9 @@
 //! A difference in words, in the units that people use for it. The verdict itself comes from the record.
 
-use crate::units::NOTHING;
-use crate::units::amount::Amount;
-use crate::words::metric::{before_and_after, metric};
 use itertools::Itertools;
+use media::units::NOTHING;
+use media::units::amount::Amount;
+use media::words::metric::{before_and_after, metric};
 use study::compare::{Comparison, Difference, Verdict};
 use study::{Better, Figure, Kind, MetricKey, Unit};
 
@@ -129,7 +129,7 @@ pub(crate) fn verdict(record: &Comparison, d: &Difference, several: bool) -> Str
 }
 
 /// The verdict on one difference alone: `availability 99.9 % → 99.6 %`.
-pub(super) fn sentence(d: &Difference, several: bool) -> String {
+pub fn sentence(d: &Difference, several: bool) -> String {
     let what = metric(&d.metric, several);
     match d.verdict {
         Verdict::Better | Verdict::Worse | Verdict::More | Verdict::Less => {
@@ -155,7 +155,7 @@ pub(super) fn sentence(d: &Difference, several: bool) -> String {
 
 /// How large a difference is, on one scale for all units: the logarithm of the factor by which the metric changes. For
 /// a share, that is the factor by which its odds change: 99 % to 99.9 % is about as large as 10 % to 50 %.
-pub(super) fn effect_size(d: &Difference) -> f64 {
+pub fn effect_size(d: &Difference) -> f64 {
     // Below these amounts, a factor means little to users.
     let negligible = match d.unit {
         Unit::Ratio => 1e-4,

@@ -1,10 +1,10 @@
 //! The charts of a diagnosis: where slow requests spend their time, and up to which load the system holds.
 
-use crate::media::chart::picture::{Body, Column, Interval, Picture};
-use crate::media::chart::plot::{Axis, Color, Curve, CurveKind, Plot, ValueFormat};
-use crate::media::chart::slide;
-use crate::media::{Error, File};
-use crate::units::{count, milliseconds};
+use media::chart::picture::{Body, Column, Interval, Picture};
+use media::chart::plot::{Axis, Color, Curve, CurveKind, Plot, ValueFormat};
+use media::chart::slide;
+use media::units::{count, milliseconds};
+use media::{Error, File};
 use study::explain::Explanation;
 use study::record::RunRecord;
 use study::{Border, Diagnosis, Kind, Symptom, Tail, TailPart, diagnose};

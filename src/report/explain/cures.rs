@@ -1,16 +1,16 @@
 //! The fixes at the end of an explanation.
 
 use super::fix_table;
-use crate::media::document::{Document, Role};
-use crate::media::{Error, File};
 use crate::sections::{advice, consequences};
-use crate::style::Tone;
-use crate::units::interval::figure_within;
-use crate::units::{amount, bound, count, figure, listed, only_if, plural};
-use crate::words::capital;
-use crate::words::search::metric;
-use crate::words::slo::{harm, label_of};
 use itertools::{Itertools, chain};
+use media::document::{Document, Role};
+use media::style::Tone;
+use media::units::interval::figure_within;
+use media::units::{amount, bound, count, figure, listed, only_if, plural};
+use media::words::capital;
+use media::words::search::metric;
+use media::words::slo::{harm, label_of};
+use media::{Error, File};
 use study::explain::{Cure, CureOutcome, CureSearch, CuredFigure, Effort, Explanation, Price};
 use study::objectives::{Harm, Objective, Verdict};
 use study::{Consequences, Screened, holds};

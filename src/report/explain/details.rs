@@ -1,10 +1,10 @@
 //! The details of an explanation: each burst of failures with its roots and the path to the user.
 //! [`study::explain`] finds the explanation.
 
-use crate::media::document::{Document, Role};
-use crate::style::Tone;
-use crate::units::{clock, count, percent, seconds};
 use itertools::Itertools;
+use media::document::{Document, Role};
+use media::style::Tone;
+use media::units::{clock, count, percent, seconds};
 use std::cmp::Reverse;
 use study::explain::{Burst, DegradedAnswers, Explanation, FindingKind};
 use study::explain::{ChainCount, LeftOut, Peak, Root, RootKind};
@@ -284,17 +284,4 @@ fn ratio(part: u64, of: u64) -> f64 {
 
 fn span(from: f64, to: f64) -> String {
     format!("{} – {}", clock(from), clock(to))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn moments_are_read_as_on_a_clock() {
-        assert_eq!(clock(0.0), "0:00");
-        assert_eq!(clock(125.0), "2:05");
-        assert_eq!(clock(3725.0), "1:02:05");
-        assert_eq!(clock(1.25), "0:01.25");
-    }
 }

@@ -1,13 +1,13 @@
 //! The SLO at stake without a change and with each fix, under each condition of its test.
 
 use super::cures::{price_of, title};
-use crate::media::document::{Document, Table};
 use crate::sections::slo_cells::{marked, short_percent, signs, slo_cell};
-use crate::units::{NOTHING, joined, listed};
-use crate::words::capital;
-use crate::words::ranking::lead;
-use crate::words::slo::label_of;
 use itertools::{Itertools, chain};
+use media::document::{Document, Table};
+use media::units::{NOTHING, joined, listed};
+use media::words::capital;
+use media::words::ranking::lead;
+use media::words::slo::label_of;
 use study::explain::{Cure, CureSearch};
 use study::objectives::{Objective, Verdict};
 use study::{Criterion, FixTable, Stress, StressResult, at_stake};

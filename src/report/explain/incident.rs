@@ -2,10 +2,10 @@
 //! share them.
 
 use super::rows::per_run;
-use crate::units::{availability, clock, figure, listed, milliseconds, only_if, percent};
-use crate::words::capital;
-use crate::words::slo::label;
 use itertools::{Itertools, chain};
+use media::units::{availability, clock, figure, listed, milliseconds, only_if, percent};
+use media::words::capital;
+use media::words::slo::label;
 use study::record::ObjectiveRecord;
 use study::{
     Diagnosis, Figure, FiredLimit, Incident, Kind, LimitRerun, MetricKey, Story, Symptom, Tail,

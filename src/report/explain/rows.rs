@@ -1,9 +1,9 @@
 //! The rows of incidents as cells. The terminal, the reports and the page all show these.
 
-use crate::media::document::{Document, Media, Role, Table};
-use crate::style::Tone;
-use crate::units::{clock, count, figure, negligible, only_if, significant, three_digits};
 use itertools::{Itertools, chain};
+use media::document::{Document, Media, Role, Table};
+use media::style::Tone;
+use media::units::{clock, count, figure, negligible, only_if, significant, three_digits};
 use study::{IncidentFigure, Story, StoryRow, Unit, When};
 use unicode_width::UnicodeWidthStr;
 

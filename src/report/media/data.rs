@@ -1,26 +1,26 @@
 //! A table that is built column by column, and its files.
 
-use crate::media::{Error, File};
+use crate::{Error, File};
 use study::record::Estimate;
 use table::write::{Column, to_csv, to_parquet};
 
-pub(crate) use table::write::{Cells, Values};
+pub use table::write::{Cells, Values};
 
 /// A table with a row for each `R`.
-pub(crate) struct DataTable<'a, R> {
+pub struct DataTable<'a, R> {
     rows: Vec<R>,
     columns: Vec<Column<'a>>,
 }
 
 impl<'a, R: Copy + Sync> DataTable<'a, R> {
     /// A table without columns.
-    pub(crate) fn of(rows: impl IntoIterator<Item = R>) -> Self {
+    pub fn of(rows: impl IntoIterator<Item = R>) -> Self {
         let (rows, columns) = (rows.into_iter().collect(), Vec::new());
         Self { rows, columns }
     }
 
     /// Adds a column with a value for each row; `cells` says what type they have.
-    pub(crate) fn column<T>(
+    pub fn column<T>(
         mut self,
         name: &str,
         value: impl Fn(R) -> T,
@@ -31,32 +31,32 @@ impl<'a, R: Copy + Sync> DataTable<'a, R> {
         self
     }
 
-    pub(crate) fn text(self, name: &str, value: impl Fn(R) -> &'a str) -> Self {
+    pub fn text(self, name: &str, value: impl Fn(R) -> &'a str) -> Self {
         self.column(name, value, Cells::Text)
     }
 
-    pub(crate) fn integer(self, name: &str, value: impl Fn(R) -> i64) -> Self {
+    pub fn integer(self, name: &str, value: impl Fn(R) -> i64) -> Self {
         self.column(name, value, Cells::Integer)
     }
 
-    pub(crate) fn number(self, name: &str, value: impl Fn(R) -> Option<f64>) -> Self {
+    pub fn number(self, name: &str, value: impl Fn(R) -> Option<f64>) -> Self {
         self.column(name, value, Cells::Number)
     }
 
     /// The mean under this name, then `low` and `high`.
-    pub(crate) fn estimate(self, name: &str, value: impl Fn(R) -> Estimate) -> Self {
+    pub fn estimate(self, name: &str, value: impl Fn(R) -> Estimate) -> Self {
         self.number(name, |row| value(row).mean)
             .number("low", |row| value(row).low)
             .number("high", |row| value(row).high)
     }
 
     /// `NAME.csv`: a line of names, then one for each row.
-    pub(crate) fn csv(&self, name: &str) -> Result<File, Error> {
+    pub fn csv(&self, name: &str) -> Result<File, Error> {
         Ok(File::new(&format!("{name}.csv"), to_csv(&self.columns)?))
     }
 
     /// The table as CSV and as Parquet, with `about` as the metadata of the latter.
-    pub(crate) fn files(&self, name: &str, about: &[(&str, String)]) -> Result<Vec<File>, Error> {
+    pub fn files(&self, name: &str, about: &[(&str, String)]) -> Result<Vec<File>, Error> {
         let (csv, bytes) = rayon::join(|| self.csv(name), || to_parquet(&self.columns, about));
         let parquet = File::new(&format!("{name}.parquet"), bytes?);
         Ok(vec![csv?, parquet])

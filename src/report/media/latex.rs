@@ -29,26 +29,23 @@ pub struct Latex {
 }
 
 /// Columns that name the rows, and then columns of figures.
-pub(crate) struct PaperTable {
-    pub(crate) caption: String,
-    pub(crate) names: Vec<PaperColumn>,
+pub struct PaperTable {
+    pub caption: String,
+    pub names: Vec<PaperColumn>,
     /// A heading above all columns of figures; it may be empty.
-    pub(crate) span: String,
-    pub(crate) figures: Vec<PaperColumn>,
+    pub span: String,
+    pub figures: Vec<PaperColumn>,
 }
 
-pub(crate) struct PaperColumn {
+pub struct PaperColumn {
     pub(crate) heading: String,
     /// It stands below the heading, unless it is empty.
     pub(crate) unit: &'static str,
-    pub(crate) cells: Vec<String>,
+    pub cells: Vec<String>,
 }
 
 impl PaperColumn {
-    pub(crate) fn of_texts(
-        heading: &str,
-        cells: impl IntoIterator<Item = impl Into<String>>,
-    ) -> Self {
+    pub fn of_texts(heading: &str, cells: impl IntoIterator<Item = impl Into<String>>) -> Self {
         Self {
             heading: heading.to_owned(),
             unit: "",
@@ -56,7 +53,7 @@ impl PaperColumn {
         }
     }
 
-    pub(crate) fn of_estimates(heading: &str, unit: Unit, all: &[Estimate]) -> Self {
+    pub fn of_estimates(heading: &str, unit: Unit, all: &[Estimate]) -> Self {
         Self::in_format(
             heading,
             ColumnFormat::of(unit, all.iter().map(|it| (*it, None))),
@@ -65,7 +62,7 @@ impl PaperColumn {
     }
 
     /// The same with a unit that other columns have, too.
-    pub(crate) fn in_format(heading: &str, format: ColumnFormat, all: &[Estimate]) -> Self {
+    pub fn in_format(heading: &str, format: ColumnFormat, all: &[Estimate]) -> Self {
         let (format, unit) = format.bare();
         // A label of the user may have the unit already.
         let heading = heading
@@ -79,7 +76,7 @@ impl PaperColumn {
 }
 
 impl Latex {
-    pub(crate) fn of(tables: &[PaperTable], mut warnings: Vec<String>) -> Self {
+    pub fn of(tables: &[PaperTable], mut warnings: Vec<String>) -> Self {
         let mut text = "% It needs \\usepackage{booktabs}.\n".to_owned();
         let (name, mut number) = (tables.first().map_or(String::new(), PaperTable::label), 0);
         for table in tables {

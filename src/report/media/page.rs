@@ -4,14 +4,14 @@ use crate::style::{Style, Tone};
 use crate::words::shorten::clean;
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
-pub(crate) struct Page {
-    pub(crate) style: Style,
+pub struct Page {
+    pub style: Style,
     pub(crate) text: String,
 }
 
 impl Page {
     /// The text that `write` adds to an empty page.
-    pub(crate) fn write(style: &Style, write: impl FnOnce(&mut Self)) -> String {
+    pub fn write(style: &Style, write: impl FnOnce(&mut Self)) -> String {
         let (style, text) = (*style, String::new());
         let mut page = Self { style, text };
         write(&mut page);
@@ -19,11 +19,11 @@ impl Page {
     }
 
     /// Adds a line as it is.
-    pub(crate) fn line(&mut self, tone: Tone, indent: usize, text: &str) {
+    pub fn line(&mut self, tone: Tone, indent: usize, text: &str) {
         self.text += &format!("{:indent$}{}\n", "", self.style.paint(tone, text));
     }
 
-    pub(crate) fn blank(&mut self) {
+    pub fn blank(&mut self) {
         self.text.push('\n');
     }
 
@@ -33,21 +33,21 @@ impl Page {
     }
 
     /// Adds a wrapped text.
-    pub(crate) fn paragraph(&mut self, tone: Tone, indent: usize, text: &str) {
+    pub fn paragraph(&mut self, tone: Tone, indent: usize, text: &str) {
         for line in self.wrapped(indent, text) {
             self.line(tone, indent, &line);
         }
     }
 
     /// Adds a wrapped text with a hanging indent.
-    pub(crate) fn item(&mut self, tone: Tone, indent: usize, text: &str) {
+    pub fn item(&mut self, tone: Tone, indent: usize, text: &str) {
         for (at, line) in self.wrapped(indent + 2, text).iter().enumerate() {
             self.line(tone, indent + 2 * at.min(1), line);
         }
     }
 
     /// Says how many of all things are not shown, if any.
-    pub(crate) fn more(&mut self, all: usize, shown: usize, what: &str) {
+    pub fn more(&mut self, all: usize, shown: usize, what: &str) {
         if all > shown {
             self.item(Tone::Faint, 2, &more(all - shown, what));
         }
@@ -66,7 +66,7 @@ const COMMAND: &str = "`stormglass ";
 
 /// Wraps a text to lines of at most `width` columns, but not between a number and its unit. A command stays on one line,
 /// however long, so that it can be copied.
-pub(crate) fn wrap(text: &str, width: usize) -> Vec<String> {
+pub fn wrap(text: &str, width: usize) -> Vec<String> {
     let mut lines = Vec::new();
     let mut current = String::new();
     for word in words(&clean(text)) {

@@ -5,8 +5,8 @@
 
 use super::limit::Limit;
 use super::words::{self, resource, whole_percent};
-use crate::units::listed;
 use itertools::Itertools;
+use media::units::listed;
 use study::capacity::Resource;
 use study::review::{Case, Fill, Review};
 use study::{PlanTimeline, Purchase, PurchaseReason, PurchasedAmount, PurchasedUnit};

@@ -3,9 +3,9 @@
 use super::dates;
 use super::plan::Plan;
 use super::words::{self, load, times};
-use crate::units::{listed, three_digits};
-use crate::words::capital;
 use itertools::{Itertools, chain};
+use media::units::{listed, three_digits};
+use media::words::capital;
 use study::{PlannedWorkload, PurchasedUnit};
 
 /// The most workloads whose forecasts are named one by one.

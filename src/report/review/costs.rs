@@ -2,13 +2,13 @@
 
 use super::plan::Plan;
 use super::words;
-use crate::units::{count, only_if, three_digits};
+use media::units::{count, only_if, three_digits};
 use study::review::{Footprint, Need, Review};
 
 pub(super) type Stage = fn(&Need) -> &Footprint;
 pub(super) const TODAY: Stage = |need| &need.today;
 pub(super) const NOW: Stage = |need| &need.now;
-pub(super) const HORIZON: Stage = |need| &need.horizon;
+pub const HORIZON: Stage = |need| &need.horizon;
 pub(super) const STAGES: [Stage; 3] = [TODAY, NOW, HORIZON];
 
 /// Folders of older versions have only the maximum of an autoscaler.
@@ -21,14 +21,14 @@ pub(super) fn cost(size: &Footprint) -> Option<f64> {
 }
 
 /// The cost of those that have a price; `None` if nothing is paid for.
-pub(super) fn total(needs: &[&Need], stage: Stage) -> Option<f64> {
+pub fn total(needs: &[&Need], stage: Stage) -> Option<f64> {
     let priced = needs.iter().filter(|need| cost(&need.today).is_some());
     let sum = priced.map(|need| cost(stage(need))).sum::<Option<f64>>()?;
     (sum > 0.0).then_some(sum)
 }
 
 /// `3,925`, `12.50`, `0.096`.
-pub(super) fn digits(cost: f64) -> String {
+pub fn digits(cost: f64) -> String {
     let parts = (cost.abs() * 1e4).round() as u64;
     let fraction = format!("{:04}", parts % 10_000);
     let fraction = fraction.trim_end_matches('0');

@@ -1,8 +1,8 @@
 //! The demand by month, and the names of months: by the calendar, or by their number if the review has no start.
 
 use super::words::{load, times};
-use crate::units::{listed, three_digits};
 use itertools::{Itertools, chain};
+use media::units::{listed, three_digits};
 use std::ops::Range;
 use study::review::{Level, LoadRow, Review};
 use study::{ForecastColumn, PlanTimeline};
@@ -30,7 +30,7 @@ pub(super) fn span(record: &Review, months: Range<usize>) -> String {
 }
 
 /// `in Mar 2027`: the first month whose demand is beyond a load that is reached after so many months.
-pub(super) fn when(record: &Review, months: f64) -> String {
+pub fn when(record: &Review, months: f64) -> String {
     // A peak may come again, so the growth alone gives no date beyond the horizon.
     let seasonal = record
         .timeline

@@ -3,11 +3,11 @@
 use super::slides::{self, demand};
 use super::words::{self, load};
 
-use crate::media::document::{Cell, Document, Table};
-use crate::units::{figure, listed, three_digits};
 use crate::weakest::rates;
-use crate::words::capital;
 use itertools::Itertools;
+use media::document::{Cell, Document, Table};
+use media::units::{figure, listed, three_digits};
+use media::words::capital;
 use study::Unit;
 use study::review::{Measurements, Overload, Review, ReviewOutcome, SLOWER, Trouble};
 

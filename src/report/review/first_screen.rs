@@ -1,10 +1,10 @@
 //! The first screen of a review's report, for those who decide.
 
 use super::{slides, summary, words};
-use crate::media::document::Document;
-use crate::media::html::{notes, prose};
-use crate::words::capital;
 use maud::{Html, html};
+use media::document::Document;
+use media::html::{notes, prose};
+use media::words::capital;
 use study::review::Review;
 
 pub(super) fn draw(record: &Review) -> Html {

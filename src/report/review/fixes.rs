@@ -1,12 +1,12 @@
 //! The recommendations beside the plan: what each changes, achieves and costs.
 
 use super::{costs, words};
-use crate::units::{joined, only_if};
 use itertools::{Itertools, chain};
+use media::units::{joined, only_if};
 use study::review::{Concern, Headroom, Recommendation, Review, ReviewOutcome};
 
 /// Those that the timeline does not show, the optional ones last.
-pub(super) fn all(record: &Review) -> Vec<&Recommendation> {
+pub fn all(record: &Review) -> Vec<&Recommendation> {
     let others = record
         .recommendations
         .iter()
@@ -58,7 +58,7 @@ pub(super) fn change(fix: &Recommendation) -> String {
     });
     match each
         .collect::<Option<Vec<_>>>()
-        .map(crate::words::by_key)
+        .map(media::words::by_key)
         .as_deref()
     {
         Some([(what, services)]) => format!("let {} {what}", words::names(services)),

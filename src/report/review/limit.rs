@@ -2,12 +2,12 @@
 
 use super::words::{self, times};
 use super::{bottlenecks, dates};
-use crate::units::{only_if, seconds};
+use media::units::{only_if, seconds};
 use study::review::{Case, Review};
 
 /// The highest steady load that meets the SLOs, once a loss has been noticed.
-pub(super) struct Limit {
-    pub(super) load: f64,
+pub struct Limit {
+    pub load: f64,
     /// If that has only the instances that run today: the load with autoscalers at their maximum.
     pub(super) scaled_out: Option<f64>,
     /// `one zone lost`; `None` with everything up.
@@ -15,7 +15,7 @@ pub(super) struct Limit {
     /// Whether it is only the highest load that was tried.
     pub(super) is_open: bool,
     /// The months until the demand exceeds it. Of the planned one, those until the reserve is lacking.
-    pub(super) months: Option<f64>,
+    pub months: Option<f64>,
 }
 
 impl Limit {
@@ -33,7 +33,7 @@ impl Limit {
     }
 
     /// After the loss that the plan is for, if today's system survives that at some load.
-    pub(super) fn planned(record: &Review) -> Option<Self> {
+    pub fn planned(record: &Review) -> Option<Self> {
         let all_up = Self::all_up(record)?;
         let has_loss = record
             .plan

@@ -2,38 +2,36 @@
 
 mod bottlenecks;
 mod conditions;
-pub(crate) mod costs;
-mod dates;
-pub(crate) mod deck;
+pub mod costs;
+pub mod dates;
+pub mod deck;
 mod findings;
 mod first_screen;
 mod fixes;
-mod limit;
-mod plan;
+pub mod limit;
+pub mod plan;
 mod recommendations;
-pub(crate) mod slides;
+pub mod slides;
 mod steps;
 pub(crate) mod summary;
-#[cfg(test)]
-mod tests;
-pub(crate) mod words;
+pub mod words;
 
-use crate::media::chart::Chart;
-use crate::media::data::DataTable;
-use crate::media::document::{Document, Media, Table};
-use crate::media::html::About;
-use crate::media::{Error, File};
 use crate::sections::advice::{PATCH, patches};
-use crate::style::{Style, Tone};
+use media::chart::Chart;
+use media::data::DataTable;
+use media::document::{Document, Media, Table};
+use media::html::About;
+use media::style::{Style, Tone};
+use media::{Error, File};
 
-use crate::units::{only_if, plural};
-use crate::words::capital;
 use itertools::{Itertools, chain};
+use media::units::{only_if, plural};
+use media::words::capital;
 use plan::Plan;
 use study::review::{Concern, Review};
 
 /// With the list of its files, a review then takes at most 35 lines.
-const TERMINAL_LINES: usize = 30;
+pub const TERMINAL_LINES: usize = 30;
 
 /// [`review_document`] for the terminal, with as many findings and steps as fit on one screen.
 pub fn review_page(record: &Review, style: &Style) -> String {
@@ -160,7 +158,7 @@ fn slo_table(record: &Review, doc: &mut Document) {
 }
 
 /// `plan.csv` with a row for each purchase and each saving, and the patches that lead from today's model to each step.
-fn plan_files(plan: &Plan<'_>) -> Result<Vec<File>, Error> {
+pub fn plan_files(plan: &Plan<'_>) -> Result<Vec<File>, Error> {
     let timeline = &plan.timeline;
     let months = Vec::from_iter((0..timeline.months.len()).map(
         |at| match timeline.months[at].month {

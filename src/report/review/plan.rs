@@ -3,9 +3,9 @@
 use super::costs::{self, HORIZON, NOW, TODAY, running};
 use super::{dates, words};
 use crate::sections::assumptions::open_bottleneck;
-use crate::units::{only_if, plural};
-use crate::words::by_key;
 use itertools::{Itertools, chain};
+use media::units::{only_if, plural};
+use media::words::by_key;
 use std::borrow::Cow;
 use std::ops::Range;
 use study::review::{self, Case, Footprint, Need, Review};
@@ -14,26 +14,26 @@ use study::{
     PurchasedAmount, PurchasedUnit,
 };
 
-pub(super) struct Plan<'a> {
+pub struct Plan<'a> {
     pub(super) record: &'a Review,
-    pub(super) ends: &'a review::Plan,
-    pub(super) timeline: Cow<'a, PlanTimeline>,
+    pub ends: &'a review::Plan,
+    pub timeline: Cow<'a, PlanTimeline>,
 }
 
 /// The money of some months.
 #[derive(Clone, Copy, Default, PartialEq, Debug)]
-pub(super) struct Spend {
+pub struct Spend {
     /// What today's system costs at today's peak.
-    pub(super) today: f64,
-    pub(super) purchases: f64,
+    pub today: f64,
+    pub purchases: f64,
     /// What is given back of today's system.
-    pub(super) savings: f64,
+    pub savings: f64,
     /// What autoscalers add or give up by themselves.
-    pub(super) autoscaling: f64,
+    pub autoscaling: f64,
 }
 
 impl Spend {
-    pub(super) fn added(self) -> f64 {
+    pub fn added(self) -> f64 {
         self.purchases - self.savings + self.autoscaling
     }
 
@@ -43,13 +43,13 @@ impl Spend {
 }
 
 /// What the purchases of a month amount to.
-pub(super) struct Bought {
+pub struct Bought {
     pub(super) instances: f64,
     pub(super) nodes: f64,
     /// The cores and workers that single machines get on top.
     pub(super) cores: f64,
     /// Of those that have a price.
-    pub(super) cost: f64,
+    pub cost: f64,
 }
 
 fn is_active(purchase: &Purchase, month: usize) -> bool {
@@ -57,7 +57,7 @@ fn is_active(purchase: &Purchase, month: usize) -> bool {
 }
 
 impl<'a> Plan<'a> {
-    pub(super) fn of(record: &'a Review) -> Option<Self> {
+    pub fn of(record: &'a Review) -> Option<Self> {
         let ends = record.plan.as_ref()?;
         let timeline = record
             .timeline
@@ -80,11 +80,11 @@ impl<'a> Plan<'a> {
     }
 
     /// The months that are budgeted. The files also have the month after them, if the record has one.
-    pub(super) fn months(&self) -> Range<usize> {
+    pub fn months(&self) -> Range<usize> {
         0..self.timeline.budgeted()
     }
 
-    pub(super) fn bought_for(&self, month: usize) -> Bought {
+    pub fn bought_for(&self, month: usize) -> Bought {
         use PurchasedUnit::{AutoscaledInstances, Cores, Instances, NodeCores, Nodes, Workers};
         let active = self.active(month);
         let count = |units: &[PurchasedUnit]| {
@@ -111,7 +111,7 @@ impl<'a> Plan<'a> {
     }
 
     /// `None` without dates or prices. Each month is rounded to cents, so that the figures shown add up.
-    pub(super) fn spend(&self, mut months: Range<usize>) -> Option<Spend> {
+    pub fn spend(&self, mut months: Range<usize>) -> Option<Spend> {
         let periods = costs::periods_per_month(self.record).filter(|_| self.timeline.is_dated)?;
         let money = |cost: f64| (cost * periods * 100.0).round() / 100.0;
         let today = self.ends.cost_today?;

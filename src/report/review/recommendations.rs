@@ -4,14 +4,14 @@ use super::findings::list;
 use super::fixes;
 use super::plan::Plan;
 use super::slides::{needs, spend};
-use crate::media::document::{Cell, Document, Table};
-use crate::media::html::{command, prose, source};
 use crate::review::words::{self, load, minutes};
 use crate::sections::advice::{DIFF, PATCH};
+use media::document::{Cell, Document, Table};
+use media::html::{command, prose, source};
 
-use crate::units::listed;
-use crate::words::capital;
 use maud::{Html, html};
+use media::units::listed;
+use media::words::capital;
 use study::advice::Advice;
 use study::review::{Concern, Recommendation, Review, Together};
 

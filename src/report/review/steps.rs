@@ -3,32 +3,32 @@
 use super::costs;
 use super::plan::Plan;
 use super::words::{self, load};
-use crate::units::{amount, joined, only_if, plural};
-use crate::words::{by_key, capital};
 use itertools::{Itertools, chain};
+use media::units::{amount, joined, only_if, plural};
+use media::words::{by_key, capital};
 use study::{Purchase, PurchaseReason, PurchasedAmount, PurchasedUnit};
 
 /// The changes of one month.
-pub(super) struct Step {
-    pub(super) month: usize,
-    pub(super) amounts: Vec<PurchasedAmount>,
+pub struct Step {
+    pub month: usize,
+    pub amounts: Vec<PurchasedAmount>,
     fixes: Vec<String>,
     /// `None` if something without a price grows.
-    pub(super) cost: Option<f64>,
+    pub cost: Option<f64>,
 }
 
 /// A step in words, or several that there is no room for.
-pub(super) struct PlanRow {
+pub struct PlanRow {
     pub(super) when: String,
     pub(super) what: String,
     pub(super) why: String,
     /// It is empty in a model without prices.
-    pub(super) cost: String,
+    pub cost: String,
 }
 
 impl Plan<'_> {
     /// Those of the months that are budgeted.
-    pub(super) fn steps(&self) -> Vec<Step> {
+    pub fn steps(&self) -> Vec<Step> {
         self.months().filter_map(|month| self.step(month)).collect()
     }
 
@@ -53,7 +53,7 @@ impl Plan<'_> {
 
     /// At most so many rows, each of which names at most so many changes. If there are more months, the first and the costliest
     /// stay, and the last row sums up the others.
-    pub(super) fn rows(&self, most: usize, named: usize) -> Vec<PlanRow> {
+    pub fn rows(&self, most: usize, named: usize) -> Vec<PlanRow> {
         let (mut own, mut rest) = (self.steps(), Vec::new());
         if own.len() > most {
             let size = |step: &Step| step.cost.map_or(0.0, f64::abs);

@@ -1,8 +1,8 @@
 //! The figures of a review in words. They have few digits, because a meeting needs no more.
 
-use crate::style::Tone;
-use crate::units::{amount, plural, seconds, series, significant, three_digits};
 use itertools::Itertools;
+use media::style::Tone;
+use media::units::{amount, plural, seconds, series, significant, three_digits};
 use study::capacity::{Bottleneck, Limit, Resource};
 use study::is_short;
 use study::objectives::{Harm, Objective, Verdict};
@@ -46,7 +46,7 @@ pub(crate) fn names_or_count(all: &[&String], noun: &str) -> String {
     }
 }
 
-pub(crate) fn load(per_second: f64) -> String {
+pub fn load(per_second: f64) -> String {
     format!("{} req/s", three_digits(per_second))
 }
 
@@ -73,7 +73,7 @@ pub(crate) fn minutes(minutes: f64) -> String {
     }
 }
 
-pub(crate) fn whole_percent(share: f64) -> String {
+pub fn whole_percent(share: f64) -> String {
     format!(
         "{} %",
         significant(100.0 * share, if share < 0.995 { 2 } else { 3 })
@@ -225,7 +225,7 @@ pub(super) fn metric(slo: &Objective) -> String {
     format!(
         "{} {}",
         subject(slo),
-        crate::units::objective_name(&slo.objective)
+        media::units::objective_name(&slo.objective)
     )
 }
 
@@ -233,7 +233,7 @@ pub(super) fn metric(slo: &Objective) -> String {
 pub(crate) fn cause(trial: &Trial) -> String {
     let short = trial.bottleneck.as_ref().filter(|used| is_short(used));
     let full = short.filter(|used| used.is_full || used.busy >= FULL_UTILIZATION);
-    let named = |all: &[String]| crate::units::quoted(all, 2);
+    let named = |all: &[String]| media::units::quoted(all, 2);
     match trial.objectives.first().map(|slo| &slo.objective) {
         _ if let Some(names) = named(&trial.no_room) => {
             format!("the nodes have no room for {names}")
@@ -302,14 +302,14 @@ pub(crate) fn agreement(found: &Measurements) -> String {
 /// The line at the foot of each slide.
 pub(crate) fn footer(record: &Review) -> String {
     let month = record.start.map(|start| start.name()).unwrap_or_default();
-    crate::units::joined(
+    media::units::joined(
         &[&super::summary::title(record), &month, "simulated"],
         " · ",
     )
 }
 
 /// A sentence for each loss after which no load meets the SLOs, with the reason if it is known.
-pub(crate) fn fatal_losses(record: &Review) -> Vec<String> {
+pub fn fatal_losses(record: &Review) -> Vec<String> {
     let reason = |loss: &CapacityAfterLoss| {
         let cells = record.loads.iter().flat_map(|row| &row.cells);
         let mut missed = cells
@@ -403,7 +403,7 @@ pub(crate) fn recovery(surge: &Overload) -> String {
         ),
         None => format!("has not recovered after {watched}"),
     };
-    let harm = surge.harm.iter().map(crate::words::search::measured);
+    let harm = surge.harm.iter().map(media::words::search::measured);
     [recovery].into_iter().chain(harm).join(", with ")
 }
 
@@ -425,7 +425,7 @@ pub(crate) fn is_estimate(record: &Review) -> bool {
 }
 
 /// `halves capacity (182 → 90 req/s)`.
-pub(crate) fn capacity_change(before: f64, after: f64) -> String {
+pub fn capacity_change(before: f64, after: f64) -> String {
     let verb = match after / before {
         ratio if (ratio - 1.0).abs() < SAME_CAPACITY => "hardly changes capacity".to_owned(),
         0.45..0.55 => "halves capacity".to_owned(),

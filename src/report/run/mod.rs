@@ -1,13 +1,13 @@
 //! A run as a page for the terminal, as a report, and as tables and charts.
 
-pub(crate) mod availability;
-pub(crate) mod chart;
-mod csv_files;
-pub(crate) mod html;
-pub(crate) mod text;
+pub mod availability;
+pub mod chart;
+pub mod csv_files;
+pub mod html;
+pub mod text;
 
-use crate::media::chart::Chart;
-use crate::media::{Error, File};
+use media::chart::Chart;
+use media::{Error, File};
 use study::record::RunRecord;
 
 /// Every table and chart of a run, in the order in which people look for them.

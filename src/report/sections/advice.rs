@@ -1,8 +1,8 @@
 //! Advice in the terms of the files that a model was imported from, or of the libraries that its presets name.
 
-use crate::media::File;
-use crate::media::document::{Document, WIDE};
-use crate::style::Tone;
+use media::File;
+use media::document::{Document, WIDE};
+use media::style::Tone;
 use study::advice::{Advice, Export, FileChange, Fix};
 
 /// The name of the diff of those files in a result folder.

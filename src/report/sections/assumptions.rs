@@ -1,11 +1,11 @@
 //! How a result depends on the assumptions of its model, in words: for the terminal and for reports.
 
-use crate::media::document::{Document, Media, Role};
-use crate::style::{Style, Tone};
-use crate::units::amount::Amount;
-use crate::units::{NOTHING, figure, listed, load, only_if, plural};
-use crate::words::metric::metric;
 use maud::Html;
+use media::document::{Document, Media, Role};
+use media::style::{Style, Tone};
+use media::units::amount::Amount;
+use media::units::{NOTHING, figure, listed, load, only_if, plural};
+use media::words::metric::metric;
 use study::assumptions::{AssumedValue, Dependence, FigureRange, Ranges, Subject, Threshold};
 use study::capacity::{Capacity, Case};
 use study::compare::{Comparison, Difference};

@@ -1,8 +1,8 @@
 //! What a ranking follows from: as a shade, and as a file.
 
-use crate::media::data::DataTable;
+use media::data::DataTable;
 
-use crate::media::{Error, File};
+use media::{Error, File};
 
 use study::{Criterion, Placing, RankInput};
 

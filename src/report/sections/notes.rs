@@ -1,9 +1,9 @@
 //! Warnings and notes that stand beside a page.
 
-use crate::media::document::Document;
-use crate::media::page::Page;
-use crate::style::{Style, Tone};
-use crate::words::doubts::is_leading;
+use media::document::Document;
+use media::page::Page;
+use media::style::{Style, Tone};
+use media::words::doubts::is_leading;
 
 /// Those of a model's doubts that lead every page, as the terminal shows them.
 pub fn open_questions(doubts: &[String], style: &Style) -> String {

@@ -1,9 +1,9 @@
 //! An SLO as a column of a chart that has a row for each setting.
 
-use crate::media::chart::picture::{Column, Interval};
-use crate::media::chart::plot::Color;
-use crate::units::figure;
-use crate::words::search::metric;
+use media::chart::picture::{Column, Interval};
+use media::chart::plot::Color;
+use media::units::figure;
+use media::words::search::metric;
 use study::objectives::{Objective, ObjectiveVerdict};
 
 /// An objective in each row that has it.

@@ -1,8 +1,8 @@
 //! The cells of a table that shows the SLO at stake.
 
-use crate::media::document::Cell;
-use crate::style::Tone;
-use crate::units::{NOTHING, figure, joined, only_if, percent, significant};
+use media::document::Cell;
+use media::style::Tone;
+use media::units::{NOTHING, figure, joined, only_if, percent, significant};
 use study::objectives::{Harm, Objective, ObjectiveVerdict, Verdict};
 
 const OTHER_MISS: char = '*';

@@ -1,10 +1,10 @@
 //! The objectives with today's numbers, with those that were found, and with one fewer of each.
 
 use super::{headline, title, trials};
-use crate::media::Error;
-use crate::media::chart::picture::{Body, Picture};
-use crate::media::chart::{Chart, slide};
 use crate::sections::objectives::objective_column;
+use media::Error;
+use media::chart::picture::{Body, Picture};
+use media::chart::{Chart, slide};
 use study::objectives::Objective;
 use study::size::Size;
 

@@ -2,17 +2,17 @@
 
 pub(crate) mod chart;
 
-use crate::media::chart::Chart;
-use crate::media::data::{Cells, DataTable};
-use crate::media::document::{Document, Table};
-use crate::media::{Error, File};
 use crate::sections::advice::{missing_patch, to_try};
 use crate::sections::assumptions::{lead, open_bottleneck, side};
-use crate::style::Tone;
-use crate::units::{NOTHING, amount, listed, load, only_if, plural, quoted, seconds, three_digits};
-use crate::words::bottleneck;
-use crate::words::search::{assumed_stateless, is_default_limit, measured, other_answer, setting};
 use itertools::Itertools;
+use media::chart::Chart;
+use media::data::{Cells, DataTable};
+use media::document::{Document, Table};
+use media::style::Tone;
+use media::units::{NOTHING, amount, listed, load, only_if, plural, quoted, seconds, three_digits};
+use media::words::bottleneck;
+use media::words::search::{assumed_stateless, is_default_limit, measured, other_answer, setting};
+use media::{Error, File};
 use study::advice::Advice;
 use study::objectives::{ObjectiveVerdict, Verdict};
 use study::size::{Cores, Dependence, Remedy, Size, SizeOutcome, SizedValue, Trial};

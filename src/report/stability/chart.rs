@@ -2,18 +2,18 @@
 //! to recover.
 
 use super::{named, outcome};
-use crate::media::Error;
-use crate::media::chart::picture::{Body, Cell, Map, Maps, Picture};
-use crate::media::chart::{Chart, slide};
 use crate::sections::recovery::{NEVER, SOMETIMES, shade};
-use crate::style::Tone;
-use crate::units::{load, seconds};
+use media::Error;
+use media::chart::picture::{Body, Cell, Map, Maps, Picture};
+use media::chart::{Chart, slide};
+use media::style::Tone;
+use media::units::{load, seconds};
 use paint::color::Rgb;
 use study::stability::{self, Boundary, Outcome, SettingRecord, Stability, TriggerRecord};
 
 const OVERLOADED: Rgb = Rgb(0xDD, 0xE1, 0xE6);
 
-pub(crate) fn picture(record: &Stability) -> Picture {
+pub fn picture(record: &Stability) -> Picture {
     let settings = record.settings.iter();
     let triggers = settings.flat_map(|setting| setting.triggers.iter().map(move |t| (setting, t)));
     let triggers: Vec<(&SettingRecord, &TriggerRecord)> = triggers.collect();
@@ -101,7 +101,7 @@ pub(crate) fn draw(record: &Stability) -> Result<Chart, Error> {
 }
 
 /// Whether the model's own load is vulnerable or overloaded; with several settings, for how many it is not stable.
-pub(super) fn alarm(record: &Stability) -> String {
+pub fn alarm(record: &Stability) -> String {
     let states = record
         .settings
         .iter()

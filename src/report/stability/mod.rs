@@ -1,13 +1,13 @@
 //! A stability as files: the boundaries in words, and the map as a table, CSV and a heat map.
 
-pub(crate) mod chart;
+pub mod chart;
 mod page;
 
 pub use page::stability_document;
 pub(crate) use page::{named, outcome, own_state};
 
-use crate::media::data::{Cells, DataTable};
-use crate::media::{Error, File};
+use media::data::{Cells, DataTable};
+use media::{Error, File};
 use study::stability::{Cell, SettingRecord, Stability, TriggerRecord};
 
 /// The table and the map of a stability.
@@ -43,6 +43,3 @@ fn cells(record: &Stability) -> Vec<(&SettingRecord, &TriggerRecord, &Cell)> {
         .flat_map(|(s, t)| t.cells.iter().map(move |cell| (s, t, cell)))
         .collect()
 }
-
-#[cfg(test)]
-mod tests;

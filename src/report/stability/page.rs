@@ -2,10 +2,10 @@
 
 use super::cells;
 use super::chart;
-use crate::media::chart::plot::ValueFormat;
-use crate::media::document::{Cell, Document, Media, Role, Table};
-use crate::style::Tone;
-use crate::units::{
+use media::chart::plot::ValueFormat;
+use media::document::{Cell, Document, Media, Role, Table};
+use media::style::Tone;
+use media::units::{
     NOTHING, load, load_between, load_so_far, milliseconds, percent, plural, seconds,
 };
 use study::stability::{self, Boundary, Outcome, SettingRecord, Stability, State, TriggerRecord};

@@ -2,23 +2,18 @@
 
 use super::Ranking;
 use super::names::Names;
-use crate::media::document::Document;
 use crate::sections::consequences::{self, headline, price};
-use crate::style::Tone;
-use crate::units::{only_if, three_digits};
-use crate::words::metric::metric;
 use itertools::Itertools;
+use media::document::Document;
+use media::style::Tone;
+use media::units::{only_if, three_digits};
+use media::words::metric::metric;
 use study::objectives::Verdict;
 use study::sweep::{Outline, SweepRecord};
 use study::{Consequences, PriceItem, shell_line};
 
 /// Adds the verdict and the table of consequences; nothing without a choice or an SLO.
-pub(super) fn write(
-    outline: &Outline,
-    record: &SweepRecord,
-    ranking: &Ranking,
-    doc: &mut Document,
-) {
+pub fn write(outline: &Outline, record: &SweepRecord, ranking: &Ranking, doc: &mut Document) {
     let names = Names::stated(outline, record);
     let name = |cell, axes: &[usize]| names.of_cell(cell, axes).replace('`', "");
     let Some(table) = ranking.consequences(outline, record, &name) else {

@@ -1,6 +1,6 @@
 //! Which figures of a sweep come first, and what is shown beside each.
 
-use crate::units::recovered_of;
+use media::units::recovered_of;
 use study::is_of_workload;
 use study::objectives::ObjectiveVerdict;
 use study::sweep::{Outline, SweepRecord};
@@ -15,7 +15,7 @@ const USUAL: [&str; 4] = [
 
 /// The indices of all figures: first those with an objective, then the usual ones, then the others. The second value is
 /// the number of those before the others.
-pub(crate) fn by_interest(record: &SweepRecord) -> (Vec<usize>, usize) {
+pub fn by_interest(record: &SweepRecord) -> (Vec<usize>, usize) {
     let compliance = record.results.iter().find_map(|r| r.compliance.as_ref());
     let rank = |at: &usize| {
         let name = &record.figures[*at].name;

@@ -1,11 +1,11 @@
 //! The differences of a sweep's cells from the baseline that its experiment states, as a table.
 
 use super::names::{Names, heading};
-use crate::media::document::{Cell, Document, Table};
-use crate::style::Tone;
-use crate::units::amount::Amount;
-use crate::words::shorten::broken;
 use itertools::Itertools;
+use media::document::{Cell, Document, Table};
+use media::style::Tone;
+use media::units::amount::Amount;
+use media::words::shorten::broken;
 use study::CellDifference;
 use study::compare::Verdict;
 use study::sweep::{Outline, SweepRecord};

@@ -5,10 +5,10 @@ use super::effects::EffectTable;
 use super::names::{Names, factor_words, metric_words};
 use super::page::{format_of, same_runs, warnings};
 use super::samples::{self, BestCells};
-use crate::media::latex::{Latex, PaperColumn, PaperTable};
-use crate::units::{only_if, plural, recovery_time};
-use crate::words::metric::is_maximum;
 use itertools::Itertools;
+use media::latex::{Latex, PaperColumn, PaperTable};
+use media::units::{only_if, plural, recovery_time};
+use media::words::metric::is_maximum;
 use std::collections::BTreeMap;
 use study::sweep::{Outline, SweepRecord};
 

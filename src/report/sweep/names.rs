@@ -98,7 +98,7 @@ fn labels(outline: &Outline, axis: usize) -> Vec<String> {
 }
 
 /// The shortest end of a path that no other path has.
-pub(crate) fn ending(path: &str, all: &[&str]) -> String {
+pub fn ending(path: &str, all: &[&str]) -> String {
     let words: Vec<&str> = path.split('.').collect();
     (1..words.len())
         .map(|count| words[words.len() - count..].join("."))
@@ -110,21 +110,4 @@ pub(crate) fn ending(path: &str, all: &[&str]) -> String {
             all.iter().filter(ends).count() == 1
         })
         .unwrap_or_else(|| path.to_owned())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_path_is_named_by_as_much_as_tells_it_apart() {
-        let all = [
-            "policies.a.timeout",
-            "policies.b.timeout",
-            "run.duration",
-            "timeout",
-        ];
-        let shorts = all.map(|path| ending(path, &all));
-        assert_eq!(shorts, ["a.timeout", "b.timeout", "duration", "timeout"]);
-    }
 }

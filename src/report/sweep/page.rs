@@ -5,13 +5,13 @@
 use super::choice::in_order;
 use super::names::heading;
 use super::{Names, objectives};
-use crate::media::document::{Document, Role, Table, WIDE};
-use crate::style::{Style, Tone, verdict_mark};
-use crate::units::column::{ColumnFormat, zero_in_runs};
-use crate::units::{listed, only_if, plural, recovery_time};
-use crate::words::metric::is_maximum;
-use crate::words::shorten::{broken, distinct};
 use itertools::Itertools;
+use media::document::{Document, Role, Table, WIDE};
+use media::style::{Style, Tone, verdict_mark};
+use media::units::column::{ColumnFormat, zero_in_runs};
+use media::units::{listed, only_if, plural, recovery_time};
+use media::words::metric::is_maximum;
+use media::words::shorten::{broken, distinct};
 use std::collections::BTreeSet;
 use study::objectives::Verdict;
 use study::sweep::{CellResult, Outline, SweepRecord};
@@ -341,19 +341,4 @@ pub(super) fn shown(
         zero_in_runs(zeros, result.values.len()),
     );
     format!("{text}{runs}")
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_long_name_is_broken_between_its_words() {
-        assert_eq!(broken("users.latency.p99", 12), "users.\nlatency.p99");
-        assert_eq!(
-            broken("calls.caller->callee.work.amplification", 8),
-            "calls.\ncaller->\ncallee.work.\namplification"
-        );
-        assert_eq!(broken("users.latency.p99", 30), "users.latency.p99");
-    }
 }

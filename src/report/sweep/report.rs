@@ -4,11 +4,11 @@
 use super::chart;
 use super::page::warnings;
 use super::{Names, advice, by_interest};
-use crate::media::document::{Cell, Document, Table};
-use crate::media::html::About;
-use crate::style::verdict_mark;
-use crate::units::{count, plural};
 use itertools::Itertools;
+use media::document::{Cell, Document, Table};
+use media::html::About;
+use media::style::verdict_mark;
+use media::units::{count, plural};
 use study::sweep::{Outline, SweepRecord};
 
 /// If there are more figures than this, the others are only in the tables.

@@ -4,9 +4,9 @@ use super::choice::in_order;
 use super::names::{Names, heading};
 use super::page::{format_of, shown};
 use super::{Ranking, values};
-use crate::media::document::{Cell, Document, Table};
-use crate::style::verdict_mark;
-use crate::units::count;
+use media::document::{Cell, Document, Table};
+use media::style::verdict_mark;
+use media::units::count;
 use study::sweep::{Outline, SweepRecord};
 use study::{Better, MetricKey};
 

@@ -2,10 +2,10 @@
 
 use super::chart;
 use super::effects::EffectTable;
-use crate::media::chart::Chart;
-use crate::media::data::{Cells, DataTable, Values};
-use crate::media::{Error, File};
 use itertools::Itertools;
+use media::chart::Chart;
+use media::data::{Cells, DataTable, Values};
+use media::{Error, File};
 use study::CellDifference;
 use study::sweep::{Method, Outline, SweepRecord, ValueType};
 

@@ -2,8 +2,8 @@
 //! `{window: {time: 10s}, open_for: 5s}` is `window.time 10s` if all values have that `open_for`.
 
 use super::names::ending;
-use crate::units::significant;
 use itertools::Itertools;
+use media::units::significant;
 use std::collections::BTreeSet;
 
 /// Names are made shorter until they have at most this many letters, if they can.
@@ -18,7 +18,7 @@ struct Leaf {
 }
 
 /// A name for each of these different values in YAML's flow style. No two names are the same.
-pub(super) fn names(values: &[&str]) -> Vec<String> {
+pub fn names(values: &[&str]) -> Vec<String> {
     let as_written = || values.iter().map(|value| (*value).to_owned()).collect();
     let all: Vec<Vec<Leaf>> = values.iter().map(|value| leaves(value)).collect();
     if all.len() < 2 || all.iter().flatten().all(|leaf| leaf.path.is_empty()) {
@@ -156,72 +156,4 @@ fn leaves(text: &str) -> Vec<Leaf> {
     }
     leaves.retain(|leaf| !(leaf.path.is_empty() && leaf.value.is_empty()));
     leaves
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use proptest::prelude::*;
-
-    #[test]
-    fn what_all_values_have_is_left_out() {
-        let values = [
-            "{window: {time: 10s}, open_for: 5s}",
-            "{window: {count: 20}, open_for: 5s}",
-        ];
-        assert_eq!(names(&values), ["window.time 10s", "window.count 20"]);
-        let values = ["[{timeout: 1s}]", "[{fallback: {}}, {timeout: 1s}]"];
-        assert_eq!(names(&values), ["no fallback", "fallback"]);
-        let values = ["none", "{manual: {notice: 3m}}", "{url: 'a: {b}, c'}"];
-        assert_eq!(
-            names(&values),
-            ["none", "manual.notice 3m", "url 'a: {b}, c'"]
-        );
-    }
-
-    #[test]
-    fn long_values_are_named_by_as_little_as_tells_them_apart() {
-        let values = [
-            "{preset: polly}",
-            "{window: {consecutive: 5}, open_for: 5s, half_open_calls: 1}",
-            "{window: {consecutive: 5}, open_for: 5s, implementation: failsafe}",
-            "{window: {time: 10s}, minimum_calls: 20, open_for: 5s, half_open_calls: 1}",
-        ];
-        let expected = [
-            "polly",
-            "consecutive 5, half_open_calls 1",
-            "consecutive 5, failsafe",
-            "time 10s",
-        ];
-        assert_eq!(names(&values), expected);
-    }
-
-    #[test]
-    fn sampled_numbers_are_rounded_as_far_as_they_stay_different() {
-        assert_eq!(names(&["398.228855ms", "1.25000001s"]), ["398ms", "1.25s"]);
-        assert_eq!(
-            names(&["398.228855/s", "398.418273/s"]),
-            ["398.2/s", "398.4/s"]
-        );
-        assert_eq!(names(&["99.999%", "1234.5ms"]), ["99.999%", "1234.5ms"]);
-    }
-
-    #[test]
-    fn values_without_keys_or_with_the_same_ones_stay() {
-        for values in [
-            ["[a, b]", "[a]"],
-            ["zone:a", "saga"],
-            ["[{a: 1}, {b: 2}]", "[{b: 2}, {a: 1}]"],
-        ] {
-            assert_eq!(names(&values), values);
-        }
-    }
-
-    proptest! {
-        #[test]
-        fn any_texts_get_different_names(values in proptest::collection::btree_set("[ab1:,' {}\\[\\]é]{0,12}", 0..5)) {
-            let values = Vec::from_iter(values.iter().map(String::as_str));
-            prop_assert_eq!(BTreeSet::from_iter(names(&values)).len(), values.len());
-        }
-    }
 }

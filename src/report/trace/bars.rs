@@ -1,14 +1,14 @@
 //! Bars on a common axis of time, with one character for each column.
 
 use super::rows::Activity;
-use crate::style::Style;
+use media::style::Style;
 
 /// A span of time, divided into columns.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct TimeAxis {
-    pub(super) from: u64,
-    pub(super) to: u64,
-    pub(super) columns: usize,
+pub struct TimeAxis {
+    pub from: u64,
+    pub to: u64,
+    pub columns: usize,
 }
 
 impl TimeAxis {
@@ -20,7 +20,7 @@ impl TimeAxis {
 
     /// The bar of a row that lasted from `from` to `to`, and whose work was wasted until `until`. Every column
     /// shows what took most of its time. A row that is too short for a column still gets one.
-    pub(super) fn bar(
+    pub fn bar(
         &self,
         (from, to, until): (u64, u64, u64),
         activities: &[(u64, u64, Activity)],
@@ -107,7 +107,7 @@ fn overlap(a: (u64, u64), b: (u64, u64)) -> u64 {
 }
 
 /// The character for an activity.
-pub(super) fn letter(activity: Activity, style: &Style) -> char {
+pub fn letter(activity: Activity, style: &Style) -> char {
     let (unicode, ascii) = match activity {
         Activity::Work => ('█', '#'),
         Activity::Queue => ('░', '.'),
@@ -118,72 +118,4 @@ pub(super) fn letter(activity: Activity, style: &Style) -> char {
         Activity::Wasted => ('▚', 'x'),
     };
     if style.unicode { unicode } else { ascii }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use proptest::prelude::*;
-
-    const AXIS: TimeAxis = TimeAxis {
-        from: 100,
-        to: 200,
-        columns: 10,
-    };
-
-    fn drawn((from, to): (u64, u64), activities: &[(u64, u64, Activity)]) -> String {
-        AXIS.bar((from, to, to), activities, &Style::default())
-    }
-
-    #[test]
-    fn each_column_shows_what_most_of_its_time_went_to() {
-        let activities = [(120, 150, Activity::Queue), (150, 178, Activity::Work)];
-        assert_eq!(drawn((110, 190), &activities), " ─░░░███─");
-        assert_eq!(drawn((100, 200), &[]), "──────────");
-    }
-
-    #[test]
-    fn short_and_late_spans_are_visible() {
-        let work = [(133, 134, Activity::Work)];
-        assert_eq!(drawn((133, 134), &work), "   █");
-        assert_eq!(drawn((200, 200), &[]), "         ─");
-        assert_eq!(drawn((180, 900), &[]), "        ─→");
-        assert_eq!(drawn((1_000_200, 1_000_400), &[]), "     +1 ms");
-    }
-
-    #[test]
-    fn wasted_work_has_its_own_shade() {
-        let work = [(110, 180, Activity::Work)];
-        let bar = AXIS.bar((100, 140, 180), &work, &Style::default());
-        assert_eq!(bar, "─███▚▚▚▚");
-    }
-
-    #[test]
-    fn bars_are_ascii_without_unicode() {
-        let plain = Style {
-            unicode: false,
-            ..Style::default()
-        };
-        for activity in [
-            Activity::Work,
-            Activity::Queue,
-            Activity::Wait,
-            Activity::Below,
-            Activity::Network,
-            Activity::Rest,
-            Activity::Wasted,
-        ] {
-            assert!(letter(activity, &plain).is_ascii());
-        }
-    }
-
-    proptest! {
-        #[test]
-        fn no_bar_is_empty_or_too_long(from in 100..200_u64, length in 0..300_u64) {
-            let bar = drawn((from, from + length), &[]);
-            let columns = bar.chars().count();
-            prop_assert!(columns <= 10);
-            prop_assert!(!bar.trim().is_empty());
-        }
-    }
 }

@@ -1,15 +1,15 @@
 //! Single requests: as OTLP/JSON for Jaeger and similar tools, as a Chrome trace for Perfetto, and as a
 //! waterfall in the terminal.
 
-mod bars;
+pub mod bars;
 mod chrome;
 mod lanes;
 mod otlp;
 mod page;
-mod rows;
+pub mod rows;
 mod summary;
 
-use crate::media::File;
+use media::File;
 pub use page::{trace_document, trace_page};
 use study::trace::record::Traces;
 

@@ -4,11 +4,11 @@
 use super::bars::{TimeAxis, letter};
 use super::rows::{Activity, Row, folded, rows};
 use super::summary::{chosen_from, headline, ms, where_it_went};
-use crate::media::document::{Document, WIDE};
-use crate::media::page::Page;
-use crate::style::{Style, Tone};
-use crate::units::count;
-use crate::words::shorten::shorten;
+use media::document::{Document, WIDE};
+use media::page::Page;
+use media::style::{Style, Tone};
+use media::units::count;
+use media::words::shorten::shorten;
 use study::trace::record::{Chosen, Trace, Traces};
 use unicode_width::UnicodeWidthStr;
 

@@ -6,7 +6,7 @@ use study::trace::record::{Span, SpanKind, Trace};
 
 /// What a part of a row's bar shows.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Activity {
+pub enum Activity {
     /// Work.
     Work,
     /// Waits for a worker.

@@ -1,6 +1,6 @@
 //! Describes in words what happened to a request.
 
-use crate::units::{count, milliseconds, rounded_percent};
+use media::units::{count, milliseconds, rounded_percent};
 use study::trace::record::{Chosen, Ended, SpanKind, Spent, Trace, Traces};
 
 /// The number of parts of the latency that are named; the others are summed up.

@@ -1,11 +1,11 @@
 //! The best setting beside today's, and with two goals the front.
 
 use super::words::{best_heading, changes, headline, title, value};
-use crate::media::Error;
-use crate::media::chart::picture::{Body, Column, Interval, Picture};
-use crate::media::chart::plot::{Axis, Color, Curve, CurveKind, Plot, places, values};
-use crate::media::chart::{Chart, slide};
 use crate::sections::objectives::objective_column;
+use media::Error;
+use media::chart::picture::{Body, Column, Interval, Picture};
+use media::chart::plot::{Axis, Color, Curve, CurveKind, Plot, places, values};
+use media::chart::{Chart, slide};
 use study::tune::{Tested, Tune};
 
 /// The most goals and objectives that are shown.

@@ -3,14 +3,14 @@
 pub(crate) mod chart;
 pub(crate) mod words;
 
-use crate::media::chart::Chart;
-use crate::media::data::{Cells, DataTable};
-use crate::media::document::{Cell, Document, Media, Table};
-use crate::media::{Error, File};
 use crate::sections::advice::to_try;
 use crate::sections::{consequences, criteria};
-use crate::style::verdict_mark;
 use itertools::Itertools;
+use media::chart::Chart;
+use media::data::{Cells, DataTable};
+use media::document::{Cell, Document, Media, Table};
+use media::style::verdict_mark;
+use media::{Error, File};
 use study::tune::{Tested, Tune};
 use words::{advice, best_heading, details, facts, headline, names, title, value, warnings};
 

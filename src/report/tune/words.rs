@@ -3,13 +3,13 @@
 use crate::sections::advice::missing_patch;
 use crate::sections::assumptions::side;
 use crate::sections::consequences::price;
-use crate::style::Tone;
 use crate::sweep::ending;
-use crate::units::amount::Amount;
-use crate::units::interval::{figure_within, half_width};
-use crate::units::{bound, count, figure, listed, only_if, plural};
-use crate::words::search::{assumed_stateless, measured, metric, other_answer, setting};
 use itertools::Itertools;
+use media::style::Tone;
+use media::units::amount::Amount;
+use media::units::interval::{figure_within, half_width};
+use media::units::{bound, count, figure, listed, only_if, plural};
+use media::words::search::{assumed_stateless, measured, metric, other_answer, setting};
 use study::Choice;
 use study::advice::Advice;
 use study::objectives::Verdict;

@@ -3,7 +3,7 @@
 use crate::explain::cures::{
     figures, further, outcome, price, ranked, title, trade_offs, tried, verdict,
 };
-use crate::units::significant;
+use media::units::significant;
 use serde::Serialize;
 use study::Set;
 use study::explain::{Cure, CureOutcome, CureSearch};

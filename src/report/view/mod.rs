@@ -2,22 +2,22 @@
 
 mod cures;
 mod diagnosis;
-mod pooled;
+pub mod pooled;
 mod proof;
 mod timeline;
 
-pub use crate::media::html::script::json;
-pub use crate::media::html::shell::{shared_script, shared_style};
 pub use crate::run::html::snapshot::Snapshot;
 pub use cures::Offers;
+pub use media::html::script::json;
+pub use media::html::shell::{shared_script, shared_style};
 pub use proof::proof;
 
 use crate::explain;
-use crate::media::html::plot::Plots;
-use crate::media::html::topology;
 use crate::run::html::{snapshot, verdict};
 use diagnosis::Callout;
 use maud::{Html, html};
+use media::html::plot::Plots;
+use media::html::topology;
 use serde::Serialize;
 use std::collections::BTreeMap;
 use study::explain_and_diagnose;

@@ -1,6 +1,6 @@
 //! Shares of failures without the noise of single windows: one failure among five requests is no incident.
 
-use crate::media::chart::plot::add;
+use media::chart::plot::add;
 use std::collections::BTreeMap;
 use std::ops::Range;
 use study::record::{Keyword, RunRecord};
@@ -36,7 +36,7 @@ struct Stretch {
 }
 
 /// The rates are per second, and a window has so many `seconds` in all replications together.
-fn pool(
+pub fn pool(
     succeeded: &mut [f64],
     kinds: &mut BTreeMap<Keyword, Vec<f64>>,
     seconds: f64,
@@ -101,26 +101,4 @@ fn joined(mut all: Vec<Stretch>, cuts: &[usize], least: f64) -> Vec<Stretch> {
         }
     }
     all
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// Five requests in each window. One fails in every eighth, and all from window 80 to 88.
-    #[test]
-    fn steady_failures_become_one_share_and_an_outage_stays() {
-        let failures = |at: usize| match at {
-            80..88 => 5.0,
-            _ => f64::from(at % 8 == 4),
-        };
-        let mut succeeded = Vec::from_iter((0..240).map(|at| 5.0 - failures(at)));
-        let mut kinds = BTreeMap::from([("error".into(), (0..240).map(failures).collect())]);
-        pool(&mut succeeded, &mut kinds, 1.0, &[]);
-        for (at, failed) in kinds["error"].iter().enumerate() {
-            let expected = if (80..88).contains(&at) { 5.0 } else { 0.125 };
-            assert!((failed - expected).abs() < 1e-9, "{at}: {failed}");
-            assert!((failed + succeeded[at] - 5.0).abs() < 1e-9);
-        }
-    }
 }

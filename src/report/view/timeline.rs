@@ -1,9 +1,9 @@
 //! The state of each box and arrow of the diagram, window by window. A list that does not apply is empty.
 
-use crate::media::chart::plot::add;
-use crate::media::html::script::short;
 use crate::run::chart::over_time::windows;
 use crate::run::html::graph::without_standbys;
+use media::chart::plot::add;
+use media::html::script::short;
 use serde::Serialize;
 use std::collections::BTreeMap;
 use study::record::{FaultSpan, Link, LinkKind, Node, NodeKind, RunRecord, Series};

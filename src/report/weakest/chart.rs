@@ -1,12 +1,12 @@
 //! The weaknesses with most bad minutes a year, and the share of requests that each loses.
 
 use super::{Group, few_digits, has_assumed_rates, plainly, title};
-use crate::media::Error;
-use crate::media::chart::picture::{Body, Column, Interval, Picture};
-use crate::media::chart::plot::{Axis, Color, ValueFormat};
-use crate::media::chart::{Chart, slide};
-use crate::style::Tone;
-use crate::units::percent;
+use media::Error;
+use media::chart::picture::{Body, Column, Interval, Picture};
+use media::chart::plot::{Axis, Color, ValueFormat};
+use media::chart::{Chart, slide};
+use media::style::Tone;
+use media::units::percent;
 use study::weakest::Weakest;
 
 const ROWS: usize = 10;
@@ -62,7 +62,7 @@ pub(crate) fn picture(record: &Weakest) -> Picture {
     let (title, total) = (title(record), few_digits(record.bad_minutes_per_year));
     let title =
         format!("{title}: {total} minutes of downtime a year") + &budget.unwrap_or_default();
-    let whose = crate::units::only_if(
+    let whose = media::units::only_if(
         record.budgets.len() > 1,
         format!("for {} · ", record.workload),
     );

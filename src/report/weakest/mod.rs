@@ -6,13 +6,13 @@ mod words;
 
 pub(crate) use words::*;
 
-use crate::media::chart::Chart;
-use crate::media::data::{Cells, DataTable};
-use crate::media::document::{Cell, Document, Media, Table};
-use crate::media::{Error, File};
-use crate::units::percent;
-use crate::units::{listed, plural, rate};
 use itertools::Itertools;
+use media::chart::Chart;
+use media::data::{Cells, DataTable};
+use media::document::{Cell, Document, Media, Table};
+use media::units::percent;
+use media::units::{listed, plural, rate};
+use media::{Error, File};
 
 use study::weakest::Tipping;
 use study::weakest::{Weakest, WeakestOutcome};

@@ -1,11 +1,11 @@
 //! Tipping points in words, and as a table.
 
-use crate::media::data::DataTable;
-use crate::media::document::{Document, Role};
-use crate::media::{Error, File};
-use crate::style::Tone;
-use crate::units::{count, listed, only_if, percent, plural, seconds, significant};
-use crate::words::slo;
+use media::data::DataTable;
+use media::document::{Document, Role};
+use media::style::Tone;
+use media::units::{count, listed, only_if, percent, plural, seconds, significant};
+use media::words::slo;
+use media::{Error, File};
 use study::advice::Fix;
 use study::objectives::Verdict;
 use study::weakest::{Tipping, TippingEffect, TippingPoint};

@@ -1,14 +1,14 @@
 //! The weakest points in words.
 
-use crate::media::document::Table;
 use crate::sections::assumptions::side;
-use crate::style::Tone;
-use crate::units::{
+use itertools::Itertools;
+use media::document::Table;
+use media::style::Tone;
+use media::units::{
     NOTHING, count, listed, negligible, only_if, period, plural, seconds, significant, three_digits,
 };
-use crate::words::bottleneck;
-use crate::words::search::measured;
-use itertools::Itertools;
+use media::words::bottleneck;
+use media::words::search::measured;
 use study::weakest::{Dependence, Kind, Part, Rate, Weakest, WeakestOutcome, Weakness};
 
 /// One risk that uses more of the error budget is too much, as in Google's risk analysis.

@@ -1,13 +1,13 @@
 //! A measured value with its unit, its subject and its period.
 
-use crate::record::RunRecord;
-use crate::record::columns::{Column, Scope, column};
-use crate::record::unit::Unit;
+use record::RunRecord;
+use record::columns::{Column, Scope, column};
+use record::unit::Unit;
 use std::ops::Range;
 
 /// One column of `timeseries.csv`, for one component.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(crate) struct Gauge {
+pub struct Gauge {
     pub(crate) scope: Scope,
     pub(crate) name: String,
     pub(crate) column: Column,

@@ -5,10 +5,10 @@ use super::content::diagnosis::{Incident, Symptom, Tail};
 use super::content::explanation::{Burst, Explanation};
 use super::evidence::bursts::{MIN_SHARE_OF_BURST, unintended};
 use super::evidence::view::View;
-use crate::measure::figures::times::Statistic;
-use crate::measure::key::{Figure, MetricKey};
-use crate::record::profile::queue_of;
-use crate::record::{FaultSpan, RunRecord};
+use measure::figures::times::Statistic;
+use measure::key::{Figure, MetricKey};
+use record::profile::queue_of;
+use record::{FaultSpan, RunRecord};
 
 /// An event is a cause only if leaving it out prevents this share of the harm; the second if the evidence does not name it,
 /// as any change may move a chance episode.
@@ -37,11 +37,7 @@ impl Explanation {
 }
 
 /// `None` if the event begins after the burst, or if the rerun has no requests during the burst.
-pub(crate) fn is_cause(
-    record: &RunRecord,
-    it: &LeftOut,
-    (at, burst): (usize, &Burst),
-) -> Option<bool> {
+pub fn is_cause(record: &RunRecord, it: &LeftOut, (at, burst): (usize, &Burst)) -> Option<bool> {
     let first = spans(record, it).next();
     if first.is_some_and(|span| span.from_s >= burst.to_s) || it.requests[at] == 0 {
         return None;
@@ -65,19 +61,19 @@ pub(crate) fn is_cause(
 }
 
 /// Whether a rerun has spared most of the failures of a burst, but these are so few that it may be chance.
-pub(crate) fn are_too_few(failed: f64, without: f64) -> bool {
+pub fn are_too_few(failed: f64, without: f64) -> bool {
     let spared = failed - without;
     spared >= MIN_SPARED.1 * failed && spared <= CLEAR * (failed + without).sqrt()
 }
 
 /// Whether a rerun without a mechanism has about as many failures in a burst, or more.
-pub(crate) fn is_no_better(failed: f64, without: f64) -> bool {
+pub fn is_no_better(failed: f64, without: f64) -> bool {
     failed - without < MIN_SPARED.0 * failed
 }
 
 /// For an incident that is no burst: its metric, the value of that in a rerun `without` an event, and whether this confirms
 /// the event.
-pub(crate) fn compare_metric(
+pub fn compare_metric(
     [with, without]: [&RunRecord; 2],
     incident: &Incident,
     tail: Option<&Tail>,

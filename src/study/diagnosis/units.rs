@@ -1,7 +1,7 @@
 //! Numbers and outcomes, written as the reports write them.
 
 /// Three significant digits: `200`, `1.53`, `12,300`.
-pub(crate) fn figure(value: f64) -> String {
+pub fn figure(value: f64) -> String {
     let digits = match value {
         99.95.. => return count(value),
         9.995.. => format!("{value:.1}"),
@@ -14,7 +14,7 @@ pub(crate) fn figure(value: f64) -> String {
 }
 
 /// `250 ms`, `20 s`, `2.5 min`.
-pub(crate) fn duration(ms: f64) -> String {
+pub fn duration(ms: f64) -> String {
     match ms {
         ..999.5 => format!("{} ms", figure(ms)),
         ..120e3 => format!("{} s", figure(ms / 1e3)),
@@ -24,7 +24,7 @@ pub(crate) fn duration(ms: f64) -> String {
 }
 
 /// `36,700` of 36700.2.
-pub(crate) fn count(value: f64) -> String {
+pub fn count(value: f64) -> String {
     let mut digits = format!("{value:.0}");
     for at in (1..digits.len()).rev().skip(2).step_by(3) {
         digits.insert(at, ',');
@@ -52,7 +52,7 @@ pub(super) fn ended(outcome: &str) -> &str {
         "aborted" => "was aborted",
         "conflict" => "lost a conflict",
         "degraded" => "got a fallback response",
-        crate::record::UNANSWERED => "had no response by the end",
+        record::UNANSWERED => "had no response by the end",
         other => other,
     }
 }

@@ -3,7 +3,7 @@
 use policy::Outcome;
 
 /// Whole numbers, or arrays of them.
-pub(crate) trait Counter: Copy {
+pub trait Counter: Copy {
     fn plus(self, other: Self) -> Self;
     fn minus(self, other: Self) -> Self;
 }
@@ -45,20 +45,22 @@ impl<const N: usize> Counter for [u64; N] {
 macro_rules! counters {
     ($(#[$about:meta])* $name:ident { $($(#[$doc:meta])* $field:ident: $type:ty),* $(,)? }) => {
         $(#[$about])*
+        #[allow(unreachable_pub, reason = "only some groups are read by other crates")]
         #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-        pub(crate) struct $name {
-            $($(#[$doc])* pub(crate) $field: $type),*
+        pub struct $name {
+            $($(#[$doc])* pub $field: $type),*
         }
 
+        #[allow(unreachable_pub, reason = "as above")]
         impl $name {
-            pub(crate) fn add(&mut self, other: &Self) {
-                $(self.$field = $crate::measure::counters::Counter::plus(self.$field, other.$field);)*
+            pub fn add(&mut self, other: &Self) {
+                $(self.$field = $crate::counters::Counter::plus(self.$field, other.$field);)*
             }
 
             /// The increase since an earlier time.
-            pub(crate) fn since(&self, earlier: &Self) -> Self {
+            pub fn since(&self, earlier: &Self) -> Self {
                 Self {
-                    $($field: $crate::measure::counters::Counter::minus(self.$field, earlier.$field)),*
+                    $($field: $crate::counters::Counter::minus(self.$field, earlier.$field)),*
                 }
             }
         }
@@ -67,9 +69,9 @@ macro_rules! counters {
 pub(crate) use counters;
 
 /// How many calls ended with each outcome, by the number of the outcome.
-pub(crate) type Ended = [u64; Outcome::ALL.len()];
+pub type Ended = [u64; Outcome::ALL.len()];
 
 /// The calls that were answered, including degraded answers.
-pub(crate) fn succeeded(ended: &Ended) -> u64 {
+pub fn succeeded(ended: &Ended) -> u64 {
     ended[Outcome::Success as usize] + ended[Outcome::Degraded as usize]
 }

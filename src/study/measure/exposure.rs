@@ -19,10 +19,10 @@ pub(crate) struct Exposure {
 
 /// The services and workloads that a fault affects directly.
 #[derive(Default)]
-pub(crate) struct Hit {
+pub struct Hit {
     pub(crate) services: BTreeSet<ServiceId>,
     /// Those that it names, and those that wait for one of the services.
-    pub(crate) workloads: BTreeSet<usize>,
+    pub workloads: BTreeSet<usize>,
 }
 
 impl Exposure {
@@ -42,10 +42,10 @@ impl Exposure {
         let mut edges = vec![Vec::new(); model.services.len()];
         let (mut users, mut calls) = (edges.clone(), vec![Vec::new(); edges.len()]);
         for (edge, name) in edge_names.iter().enumerate() {
-            if let Some(&service) = ids.get(crate::record::edge::callee(name)) {
+            if let Some(&service) = ids.get(record::edge::callee(name)) {
                 edges[service].push(edge);
                 // The edges of workloads come first, and a workload may be named like a service.
-                let caller = ids.get(crate::record::edge::caller(name));
+                let caller = ids.get(record::edge::caller(name));
                 if let Some(&caller) = caller.filter(|_| edge >= model.workloads.len()) {
                     calls[caller].push((edge, service));
                 }
@@ -77,7 +77,7 @@ impl Exposure {
 
 impl Hit {
     /// Requests wait for the targets of these calls; when they publish, only for the broker.
-    pub(crate) fn of(model: &Model, event: &Event, sites: &[CallSite]) -> Self {
+    pub fn of(model: &Model, event: &Event, sites: &[CallSite]) -> Self {
         let mut hit = Self::default();
         for place in places(model, event) {
             match place {
@@ -121,7 +121,7 @@ impl Hit {
 }
 
 /// The workloads whose requests lead to messages in a queue.
-pub(crate) fn publishers(model: &Model, queue: usize) -> impl Iterator<Item = usize> {
+pub fn publishers(model: &Model, queue: usize) -> impl Iterator<Item = usize> {
     let sites = call_sites(model);
     let callers = links(
         sites

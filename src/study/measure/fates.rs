@@ -26,7 +26,7 @@ const FIRST_STEP: f64 = 0.001;
 const FURTHER_STEP: f64 = 0.5;
 
 /// The times after the end of a run at which to look whether anything is still unfinished.
-pub(crate) fn steps_after(end: Instant) -> impl Iterator<Item = Instant> {
+pub fn steps_after(end: Instant) -> impl Iterator<Item = Instant> {
     let longest = end.since(Instant::ZERO);
     let first = longest.mul_f64(FIRST_STEP).max(Duration::from_nanos(1));
     let next = move |time: &Duration| {
@@ -45,18 +45,18 @@ fn is_shown(age: Duration, slowest_failure_ns: Option<u64>) -> bool {
 }
 
 /// A run that has ended, and what was measured until then.
-pub(crate) struct Follower<'a> {
-    pub(crate) model: &'a Model,
-    pub(crate) world: &'a mut World,
-    pub(crate) measured: &'a mut Measured,
-    pub(crate) schedule: &'a Schedule,
+pub struct Follower<'a> {
+    pub model: &'a Model,
+    pub world: &'a mut World,
+    pub measured: &'a mut Measured,
+    pub schedule: &'a Schedule,
     /// When it has ended, which may be earlier than in the schedule.
-    pub(crate) end: Instant,
+    pub end: Instant,
 }
 
 impl Follower<'_> {
     /// Runs on until all has ended, or has failed. False if the watcher has stopped it.
-    pub(crate) fn follow(mut self, limits: &Limits, watcher: &dyn Watcher) -> bool {
+    pub fn follow(mut self, limits: &Limits, watcher: &dyn Watcher) -> bool {
         let waiting = self.waiting();
         let reason = self.run_on(limits, watcher);
         let has_failed = reason != EndReason::Stopped;
@@ -65,7 +65,7 @@ impl Follower<'_> {
     }
 
     /// For a run that does not go on. What is unfinished `has_failed`, or else does not count.
-    pub(crate) fn leave(mut self, has_failed: bool) {
+    pub fn leave(mut self, has_failed: bool) {
         let waiting = self.waiting();
         self.count(&waiting, has_failed);
     }

@@ -1,7 +1,7 @@
 //! When faults began and ended, in bounded memory.
 
-use crate::record::MAX_FAULT_SPANS;
 use clock::Instant;
+use record::MAX_FAULT_SPANS;
 
 /// When faults were active.
 #[derive(Default)]

@@ -3,7 +3,7 @@
 //!
 //! A stable backlog comes back to where it has been. One that grows ends above all its earlier levels.
 
-use crate::measure::schedule::Schedule;
+use crate::schedule::Schedule;
 use clock::{Duration, Instant};
 use stats::{Reading, Transient};
 use std::ops::RangeInclusive;
@@ -22,7 +22,7 @@ const OF_PEAK: f64 = 0.75;
 
 /// The readings of one backlog.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub(crate) struct Growth {
+pub struct Growth {
     /// Its level, and all arrivals so far.
     levels: Vec<(u64, u64)>,
     /// Empty unless its latency is of interest.
@@ -40,7 +40,7 @@ impl Growth {
         }
     }
 
-    pub(crate) fn read(&mut self, level: u64, arrived: u64) {
+    pub fn read(&mut self, level: u64, arrived: u64) {
         self.levels.push((level, arrived));
     }
 
@@ -62,7 +62,7 @@ impl Growth {
     }
 
     /// The share of the recent arrivals by which it has grown; 0 if it has not, or if the run ended early.
-    pub(crate) fn share(&self) -> f64 {
+    pub fn share(&self) -> f64 {
         let Some(&(end, _)) = self.levels.get(PARTS) else {
             return 0.0;
         };
@@ -92,33 +92,5 @@ impl Growth {
         let since = [*LATER.start(), *LATER.start() + 1]
             .map(|at| end.saturating_sub(self.levels[at].0) as f64 / arrivals(at, PARTS));
         since.into_iter().fold(rise / arrivals(from, to), f64::min)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn share(level: fn(u64) -> u64, arrived: fn(u64) -> u64) -> f64 {
-        let mut growth = Growth::default();
-        (0..=32).for_each(|at| growth.read(level(at), arrived(at)));
-        growth.share()
-    }
-
-    #[test]
-    fn a_backlog_grows_by_the_share_of_arrivals_that_is_not_served() {
-        assert_eq!(share(|at| 100 * at, |at| 1000 * at), 0.1);
-    }
-
-    #[test]
-    fn a_step_a_spike_a_drain_and_a_rising_load_are_no_growth() {
-        let even = |at| 1000 * at;
-        assert_eq!(share(|at| if at > 22 { 900 } else { 5 }, even), 0.0);
-        assert_eq!(share(|at| if at == 32 { 900 } else { 5 }, even), 0.0);
-        assert_eq!(
-            share(|at| if at > 26 { 100 * (40 - at) } else { 5 }, even),
-            0.0
-        );
-        assert_eq!(share(|at| 100 * at, |at| 50 * at * at), 0.0);
     }
 }

@@ -10,22 +10,22 @@ use std::ops::Range;
 
 /// The windows of a replication so far.
 #[derive(Clone, Copy)]
-pub(crate) struct History<'a> {
-    pub(crate) model: &'a Model,
-    pub(crate) schedule: &'a Schedule,
-    pub(crate) windows: &'a Windows,
+pub struct History<'a> {
+    pub model: &'a Model,
+    pub schedule: &'a Schedule,
+    pub windows: &'a Windows,
     /// Whether a limit of the simulator has ended it.
-    pub(crate) is_cut: bool,
+    pub is_cut: bool,
 }
 
 impl History<'_> {
     /// The number of its windows.
-    pub(crate) fn len(&self) -> usize {
+    pub fn len(&self) -> usize {
         self.windows.covered.len()
     }
 
     /// When the last of them ends.
-    pub(crate) fn end(&self) -> Instant {
+    pub fn end(&self) -> Instant {
         self.schedule
             .end
             .min(Instant::ZERO + self.schedule.window.saturating_mul(self.len() as u64))
@@ -33,7 +33,7 @@ impl History<'_> {
 
     /// By workload and then queue: the [time to recover](super::recovery) from faults that are `over` at some time. The
     /// windows `before` them show what is normal. A user may choose the `share` of responses that is healthy.
-    pub(crate) fn recoveries(
+    pub fn recoveries(
         &self,
         before: &Range<usize>,
         over: Instant,
@@ -56,7 +56,7 @@ impl History<'_> {
 }
 
 /// The time until all have recovered; `None` if one of them has not.
-pub(crate) fn all_recovered(times: impl IntoIterator<Item = Option<Duration>>) -> Option<Duration> {
+pub fn all_recovered(times: impl IntoIterator<Item = Option<Duration>>) -> Option<Duration> {
     let mut times = times.into_iter();
     times.try_fold(Duration::ZERO, |longest, time| Some(longest.max(time?)))
 }

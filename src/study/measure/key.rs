@@ -4,8 +4,8 @@
 
 use super::figures::times::Statistic;
 use super::figures::{ComponentKind, Row, kinds_of_metrics};
-use crate::record::{Harm, ObjectiveRecord};
 use model::LatencyQuantile;
+use record::{Harm, ObjectiveRecord};
 use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::LazyLock;
@@ -58,7 +58,7 @@ macro_rules! figures {
 
         impl Figure {
             /// Each figure but `Other`, with the name of its rows.
-            fn declared() -> Vec<(String, Self)> {
+            pub fn declared() -> Vec<(String, Self)> {
                 let mut all = vec![$(($name.to_owned(), Self::$value)),*];
                 for statistic in Statistic::ALL {
                     $(all.push((format!("{}.{}", $stem, statistic.name()), Self::$time(statistic)));)*
@@ -161,7 +161,7 @@ figures! {
 }
 
 /// A part of a model that has figures.
-pub(crate) trait Component {
+pub trait Component {
     fn key(&self, figure: Figure) -> MetricKey<'_>;
 }
 
@@ -185,7 +185,7 @@ impl Component for model::MessageQueue {
 
 impl Figure {
     /// The key of this figure of a workload, a service or a message queue.
-    pub(crate) fn of(self, component: &impl Component) -> MetricKey<'_> {
+    pub fn of(self, component: &impl Component) -> MetricKey<'_> {
         component.key(self)
     }
 
@@ -202,14 +202,14 @@ impl Figure {
     }
 
     /// The figure of a row.
-    pub(crate) fn of_row(row: &'static Row) -> Self {
+    pub fn of_row(row: &'static Row) -> Self {
         row.figure.unwrap_or(Self::Other(&row.name))
     }
 }
 
 impl Kind {
     #[rustfmt::skip]
-    pub(super) const ALL: [Self; 14] = [
+    pub const ALL: [Self; 14] = [
         Self::Workload, Self::Service, Self::Node, Self::Pool, Self::Group, Self::Call, Self::Discovery,
         Self::Transaction, Self::Store, Self::Orders, Self::Queue, Self::QueueWorkload, Self::Deployment, Self::Cascade,
     ];
@@ -276,7 +276,7 @@ impl<'a> MetricKey<'a> {
     }
 
     /// The key of a figure of what an SLO or an incident is about.
-    pub(crate) fn of_subject(subject: &'a str, figure: Figure) -> Self {
+    pub fn of_subject(subject: &'a str, figure: Figure) -> Self {
         match figure {
             // A workload may be called `orders`, too.
             Figure::Completion(_) | Figure::Wrong => Kind::Orders.key("", figure),
@@ -336,74 +336,5 @@ impl<'a> From<&'a ObjectiveRecord> for MetricKey<'a> {
 impl fmt::Display for MetricKey<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}.{}", self.subject(), self.figure)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn each_figure_is_a_row_and_each_kind_a_table() {
-        for (name, figure) in Figure::declared() {
-            let mut rows = Kind::ALL
-                .iter()
-                .filter_map(|kind| kind.key("", figure).row());
-            assert!(
-                rows.any(|row| row.is_metric() && row.name == name),
-                "{name}"
-            );
-        }
-        assert_eq!(Kind::ALL.len(), kinds_of_metrics().len());
-        for kind in Kind::ALL {
-            let table = kind.table().key.replace('_', "");
-            assert!(
-                table.starts_with(&format!("{kind:?}").to_lowercase()),
-                "{kind:?}"
-            );
-        }
-    }
-
-    #[test]
-    fn every_name_and_path_gives_its_key_even_if_a_component_is_named_like_a_kind_or_a_figure() {
-        for kind in Kind::ALL {
-            let components: &[&str] = match kind {
-                Kind::Orders | Kind::Cascade => &[""],
-                Kind::Call => &["users->web.get", "web->db.bulkhead"],
-                Kind::Pool | Kind::Transaction | Kind::QueueWorkload | Kind::Deployment => {
-                    &["web.db", "web.wait"]
-                }
-                _ => &[
-                    "web",
-                    "orders",
-                    "queues",
-                    "cascade",
-                    "workloads",
-                    "latency",
-                    "busiest_instance",
-                ],
-            };
-            let rows = kind.table().rows.iter().filter(|row| row.is_metric());
-            for (row, component) in itertools::iproduct!(rows, components) {
-                let key = kind.key(component, Figure::of_row(row));
-                let path = [kind.table().key, component, &row.key]
-                    .join(".")
-                    .replace("..", ".");
-                assert_eq!(key.to_string(), kind.table().metric(component, row));
-                assert_eq!(MetricKey::parse(&key.to_string()), Some(key));
-                assert_eq!(MetricKey::parse(&path), Some(key));
-            }
-        }
-        for text in [
-            "",
-            ".",
-            "users",
-            "users.latency",
-            "users.p99",
-            "services.web.issued",
-            "é.é",
-        ] {
-            assert_eq!(MetricKey::parse(text), None, "{text}");
-        }
     }
 }

@@ -2,7 +2,7 @@
 //!
 //! The limit follows from the model, and not from a run. No policy can therefore raise it by letting all work wait.
 
-use crate::measure::figures::queue::delay_slos;
+use crate::figures::queue::delay_slos;
 use clock::Duration;
 use itertools::Itertools;
 use model::{LatencyQuantile, Model, late_without_slo_after, rough_idle_time_ns};
@@ -16,14 +16,14 @@ pub(crate) fn tail_limit(slos: &[(LatencyQuantile, Duration)]) -> Option<Duratio
 }
 
 /// The latency above which a request of this workload is late.
-pub(crate) fn request_limit(model: &Model, workload: usize) -> Duration {
+pub fn request_limit(model: &Model, workload: usize) -> Duration {
     let idle =
         || late_without_slo_after(rough_idle_time_ns(model, model.workloads[workload].target));
     tail_limit(&model.slo.of_workload(workload).latency).unwrap_or_else(idle)
 }
 
 /// The delay above which a message of this queue is late.
-pub(crate) fn message_limit(model: &Model, queue: usize) -> Duration {
+pub fn message_limit(model: &Model, queue: usize) -> Duration {
     tail_limit(delay_slos(model, queue)).unwrap_or_else(|| {
         let queue = &model.queues[queue];
         let handlers = queue
@@ -36,7 +36,7 @@ pub(crate) fn message_limit(model: &Model, queue: usize) -> Duration {
 }
 
 /// The limits of the workloads and queues that have no SLO for their slowest work, in rising order.
-pub(crate) fn default_limits(model: &Model) -> Vec<Duration> {
+pub fn default_limits(model: &Model) -> Vec<Duration> {
     let workloads = (0..model.workloads.len())
         .filter(|id| tail_limit(&model.slo.of_workload(*id).latency).is_none());
     let queues = (0..model.queues.len()).filter(|id| tail_limit(delay_slos(model, *id)).is_none());

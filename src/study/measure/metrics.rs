@@ -1,19 +1,19 @@
 //! The figures of a model by name, such as `shoppers.latency.p99`, for sweeps and comparisons.
 
 use super::key::{Figure, Kind, MetricKey};
-use crate::StudyError;
-use crate::measure::figures::times::Statistic;
-use crate::measure::figures::{ModelParts, Row};
-use crate::measure::observed::Observed;
-use crate::measure::wanted::{Scope, Wanted};
-use crate::record::Harm;
+use crate::figures::times::Statistic;
+use crate::figures::{ModelParts, Row};
+use crate::observed::Observed;
+use crate::wanted::{Scope, Wanted};
 use cluster::World;
 use itertools::Itertools;
 use model::Model;
+use record::Harm;
+use record::error::StudyError;
 use std::ops::{Deref, Range};
 use std::sync::OnceLock;
 
-pub(crate) use crate::record::unit::{Better, Unit};
+pub use record::unit::{Better, Unit};
 
 /// A figure of a model.
 #[derive(Clone, PartialEq, Debug)]
@@ -33,8 +33,8 @@ pub struct Metric {
 }
 
 /// The metrics that were wanted of a model. Each replication has their values in this order.
-pub(crate) struct Metrics {
-    pub(crate) list: Vec<Metric>,
+pub struct Metrics {
+    pub list: Vec<Metric>,
     wanted: Wanted,
     /// The positions of each component's metrics, sorted by its kind and name.
     components: OnceLock<Vec<Range<usize>>>,
@@ -42,7 +42,7 @@ pub(crate) struct Metrics {
 
 /// What a metric is computed from, which decides how it gets its interval.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Basis {
+pub enum Basis {
     /// A share of counted cases; with their latency if they are the requests of a workload.
     Share(Option<Timed>),
     /// A figure of a distribution that is kept for all replications together.
@@ -54,7 +54,7 @@ pub(crate) enum Basis {
 
 /// A distribution of times that an objective can be about.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(crate) enum Timed {
+pub enum Timed {
     /// The latencies of the workload at this position.
     Latency(usize),
     /// The delays of the message queue at this position.
@@ -65,7 +65,7 @@ pub(crate) enum Timed {
 
 impl Metrics {
     /// The metrics of a model, without simulating it.
-    pub(crate) fn of(model: &Model, wanted: &Wanted) -> Self {
+    pub fn of(model: &Model, wanted: &Wanted) -> Self {
         let world = World::new(model, model.run.seed, 0);
         let parts = ModelParts::of(model, &world);
         world.discard();
@@ -73,7 +73,7 @@ impl Metrics {
     }
 
     /// Kind by kind, in the same order whichever are wanted.
-    pub(crate) fn of_parts(parts: &ModelParts<'_>, wanted: &Wanted) -> Self {
+    pub fn of_parts(parts: &ModelParts<'_>, wanted: &Wanted) -> Self {
         let mut list = Vec::new();
         for kind in Kind::ALL {
             for (number, component) in kind.table().subjects(parts) {
@@ -105,7 +105,7 @@ impl Metrics {
     ///
     /// # Panics
     /// If the search has not asked for the metric, since it would then seem not to apply to any model.
-    pub(crate) fn position(&self, key: MetricKey<'_>) -> Option<usize> {
+    pub fn position(&self, key: MetricKey<'_>) -> Option<usize> {
         let owner = |range: &Range<usize>| self.list[range.start].owner();
         let components = self.components.get_or_init(|| {
             let mut end = 0;
@@ -129,13 +129,13 @@ impl Metrics {
     }
 
     /// The position of a metric without which there is no answer.
-    pub(crate) fn require(&self, key: MetricKey<'_>) -> Result<usize, StudyError> {
+    pub fn require(&self, key: MetricKey<'_>) -> Result<usize, StudyError> {
         self.position(key)
-            .ok_or_else(|| StudyError::no_metric(&key.to_string(), self))
+            .ok_or_else(|| no_metric(&key.to_string(), self))
     }
 
     /// The keys of a figure of all components of a kind that have it.
-    pub(crate) fn keys(&self, kind: Kind, figure: Figure) -> impl Iterator<Item = MetricKey<'_>> {
+    pub fn keys(&self, kind: Kind, figure: Figure) -> impl Iterator<Item = MetricKey<'_>> {
         assert!(
             !self.wanted.leaves_out(kind.key("", figure)),
             "`{figure}` is read, but is not among the wanted metrics"
@@ -158,11 +158,11 @@ impl Deref for Metrics {
 
 impl Metric {
     /// Metrics of a model, without simulating it.
-    pub(crate) fn of(model: &Model, wanted: &Wanted) -> Vec<Self> {
+    pub fn of(model: &Model, wanted: &Wanted) -> Vec<Self> {
         Metrics::of(model, wanted).list
     }
 
-    pub(crate) fn key(&self) -> MetricKey<'_> {
+    pub fn key(&self) -> MetricKey<'_> {
         let (kind, component) = self.owner();
         kind.key(component, Figure::of_row(self.row))
     }
@@ -184,12 +184,12 @@ impl Metric {
     }
 
     /// Whether it measures a cascade or a recovery.
-    pub(crate) fn is_of_cascade(&self) -> bool {
+    pub fn is_of_cascade(&self) -> bool {
         self.row.is_of_cascade
     }
 
     /// Whether it is the share of replications that recover.
-    pub(crate) fn is_recovered(&self) -> bool {
+    pub fn is_recovered(&self) -> bool {
         matches!(self.row.figure, Some(Figure::Recovered))
     }
 
@@ -203,11 +203,11 @@ impl Metric {
     }
 
     /// The value in one replication; `None` if nothing was measured.
-    pub(crate) fn value(&self, observed: &Observed) -> Option<f64> {
+    pub fn value(&self, observed: &Observed) -> Option<f64> {
         self.row.metric(observed, self.number)
     }
 
-    pub(crate) fn basis(&self) -> Basis {
+    pub fn basis(&self) -> Basis {
         let latency = Timed::Latency(self.number);
         match (self.kind, Figure::of_row(self.row)) {
             (_, Figure::Recovered) => Basis::Share(None),
@@ -230,11 +230,11 @@ impl Metric {
     }
 
     /// The cases that its value in one replication was taken over; 1 if it counts none.
-    pub(crate) fn weight(&self, observed: &Observed) -> u64 {
+    pub fn weight(&self, observed: &Observed) -> u64 {
         self.row.weight(observed, self.number)
     }
 
-    pub(crate) fn is_weighted(&self) -> bool {
+    pub fn is_weighted(&self) -> bool {
         self.row.is_weighted()
     }
 
@@ -271,27 +271,25 @@ pub fn find_metric(metrics: &[Metric], word: &str) -> Option<usize> {
 }
 
 /// The position of a metric, or the error for a name that the user has given.
-pub(crate) fn require_metric(metrics: &[Metric], word: &str) -> Result<usize, StudyError> {
-    find_metric(metrics, word).ok_or_else(|| StudyError::no_metric(word, metrics))
+pub fn require_metric(metrics: &[Metric], word: &str) -> Result<usize, StudyError> {
+    find_metric(metrics, word).ok_or_else(|| no_metric(word, metrics))
 }
 
-impl StudyError {
-    /// For one unknown name or several.
-    pub(crate) fn no_metrics(names: Vec<&String>, known: &[Metric]) -> Self {
-        match Vec::from_iter(names.into_iter().unique())[..] {
-            [name] => Self::no_metric(name, known),
-            ref names => Self::NoMetrics {
-                names: names.iter().copied().cloned().collect(),
-                known: known.iter().map(|metric| metric.name.clone()).collect(),
-            },
-        }
-    }
-
-    pub(crate) fn no_metric(name: &str, known: &[Metric]) -> Self {
-        Self::NoMetric {
-            name: name.to_owned(),
+/// For one unknown name or several.
+pub fn no_metrics(names: Vec<&String>, known: &[Metric]) -> StudyError {
+    match Vec::from_iter(names.into_iter().unique())[..] {
+        [name] => no_metric(name, known),
+        ref names => StudyError::NoMetrics {
+            names: names.iter().copied().cloned().collect(),
             known: known.iter().map(|metric| metric.name.clone()).collect(),
-        }
+        },
+    }
+}
+
+pub fn no_metric(name: &str, known: &[Metric]) -> StudyError {
+    StudyError::NoMetric {
+        name: name.to_owned(),
+        known: known.iter().map(|metric| metric.name.clone()).collect(),
     }
 }
 
@@ -302,6 +300,6 @@ pub fn is_of_workload(name: &str) -> bool {
 
 /// The name of a metric, given that name or its path in the JSON of results, which may begin with `workloads.`
 /// and has units in its keys.
-pub(crate) fn plain_name(word: &str) -> String {
+pub fn plain_name(word: &str) -> String {
     MetricKey::parse(word).map_or_else(|| word.to_owned(), |key| key.to_string())
 }

@@ -1,34 +1,34 @@
 //! What was observed in one replication: the source of all figures.
 
 use super::cascade::Cascade;
-use crate::measure::causes::PooledCauses;
-use crate::measure::causes::profile::PooledProfiles;
-use crate::measure::exhausted::Exhaustion;
-use crate::measure::fault_log::Strikes;
-use crate::measure::figures::ModelParts;
-use crate::measure::figures::batch::Batches;
-use crate::measure::figures::bulkhead::{Bulkhead, Slots};
-use crate::measure::figures::busiest::Busiest;
-use crate::measure::figures::call::Call;
-use crate::measure::figures::census::Census;
-use crate::measure::figures::deployment::Deployment;
-use crate::measure::figures::discovery::Discovery;
-use crate::measure::figures::group::{Group, GroupTimes};
-use crate::measure::figures::limit::Limit;
-use crate::measure::figures::node::Node;
-use crate::measure::figures::order::Orders;
-use crate::measure::figures::queue::Queue;
-use crate::measure::figures::service::{Service, ServiceSize};
-use crate::measure::figures::store::{Store, StoreReads};
-use crate::measure::figures::tenants::{HurtKeys, Messages};
-use crate::measure::figures::times::{AboveSlo, Times, above_slo};
-use crate::measure::figures::transaction::Transaction;
-use crate::measure::figures::workload::{Fates, Workload};
-use crate::measure::recorder::Measured;
-use crate::measure::sample::Phases;
-use crate::measure::schedule::Schedule;
-use crate::measure::sections::{Section, Sectioned};
-use crate::measure::windows::Windows;
+use crate::causes::PooledCauses;
+use crate::causes::profile::PooledProfiles;
+use crate::exhausted::Exhaustion;
+use crate::fault_log::Strikes;
+use crate::figures::ModelParts;
+use crate::figures::batch::Batches;
+use crate::figures::bulkhead::{Bulkhead, Slots};
+use crate::figures::busiest::Busiest;
+use crate::figures::call::Call;
+use crate::figures::census::Census;
+use crate::figures::deployment::Deployment;
+use crate::figures::discovery::Discovery;
+use crate::figures::group::{Group, GroupTimes};
+use crate::figures::limit::Limit;
+use crate::figures::node::Node;
+use crate::figures::order::Orders;
+use crate::figures::queue::Queue;
+use crate::figures::service::{Service, ServiceSize};
+use crate::figures::store::{Store, StoreReads};
+use crate::figures::tenants::{HurtKeys, Messages};
+use crate::figures::times::{AboveSlo, Times, above_slo};
+use crate::figures::transaction::Transaction;
+use crate::figures::workload::{Fates, Workload};
+use crate::recorder::Measured;
+use crate::sample::Phases;
+use crate::schedule::Schedule;
+use crate::sections::{Section, Sectioned};
+use crate::windows::Windows;
 use clock::Instant;
 use cluster::LimitOwner;
 use model::Source;
@@ -37,27 +37,27 @@ use std::collections::BTreeMap;
 
 /// What is added over replications. These are whole numbers, so the order does not matter.
 #[derive(Clone, Default)]
-pub(crate) struct Pooled {
-    pub(crate) windows: Windows,
+pub struct Pooled {
+    pub windows: Windows,
     /// By workload: the latencies of successful requests that were issued after the warm-up, and the ages of
     /// those that are unanswered.
-    pub(crate) latencies: Vec<Histogram>,
+    pub latencies: Vec<Histogram>,
     /// By queue.
-    pub(crate) delays: Vec<Histogram>,
+    pub delays: Vec<Histogram>,
     /// The same without the penalty that an SLO gives a lost message.
-    pub(crate) stays: Vec<Histogram>,
+    pub stays: Vec<Histogram>,
     /// The times until orders were complete, if the model follows any.
-    pub(crate) completion: Option<Histogram>,
+    pub completion: Option<Histogram>,
     /// In the order of the replicated services.
-    pub(crate) groups: Vec<GroupTimes>,
-    pub(crate) stores: Vec<StoreReads>,
+    pub groups: Vec<GroupTimes>,
+    pub stores: Vec<StoreReads>,
     /// Why requests failed.
-    pub(crate) causes: PooledCauses,
-    pub(crate) profiles: PooledProfiles,
+    pub causes: PooledCauses,
+    pub profiles: PooledProfiles,
 }
 
 impl Pooled {
-    pub(crate) fn add(&mut self, other: Self) {
+    pub fn add(&mut self, other: Self) {
         if self.latencies.is_empty() {
             *self = other;
             return;
@@ -82,44 +82,44 @@ impl Pooled {
 /// The source of figures: one replication, a part of it, or all replications as if they were one. The latter
 /// two have only some of the fields.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub(crate) struct Observed {
+pub struct Observed {
     /// The measured time, after the warm-up.
-    pub(crate) seconds: f64,
-    pub(crate) workloads: Vec<Workload>,
+    pub seconds: f64,
+    pub workloads: Vec<Workload>,
     /// By workload, and then by queue.
     pub(crate) transients: Vec<Transient>,
     /// By workload; empty unless an error budget has incidents to pay for.
     pub(crate) phases: Vec<Phases>,
-    pub(crate) services: Vec<Service>,
+    pub services: Vec<Service>,
     /// By service that has one.
     pub(crate) census: BTreeMap<usize, Census>,
     pub(crate) nodes: Vec<Node>,
     pub(crate) busiest: Busiest,
     pub(crate) limits: BTreeMap<LimitOwner, Limit>,
     /// By edge.
-    pub(crate) calls: Vec<Call>,
+    pub calls: Vec<Call>,
     /// By pool of connections.
     pub(crate) pools: Vec<Bulkhead>,
     /// By step.
-    pub(crate) transactions: Vec<Transaction>,
+    pub transactions: Vec<Transaction>,
     /// In the order of the replicated services.
-    pub(crate) groups: Vec<Group>,
+    pub groups: Vec<Group>,
     /// By service.
     pub(crate) discovery: Vec<Discovery>,
     pub(crate) stores: Vec<Store>,
     /// If the model follows orders.
-    pub(crate) orders: Option<Orders>,
-    pub(crate) queues: Vec<Queue>,
+    pub orders: Option<Orders>,
+    pub queues: Vec<Queue>,
     /// By queue that several workloads can reach, then by workload.
     pub(crate) queue_workloads: Vec<Messages>,
     /// By workload with keys.
-    pub(crate) keys: BTreeMap<usize, HurtKeys>,
+    pub keys: BTreeMap<usize, HurtKeys>,
     /// By service with batching.
     pub(crate) batches: BTreeMap<usize, Batches>,
     /// In the order in which the simulation numbers deployments and pushes.
-    pub(crate) deployments: Vec<Deployment>,
+    pub deployments: Vec<Deployment>,
     /// The fault, its start and its end, in the order of the starts.
-    pub(crate) faults: Vec<(usize, Instant, Instant)>,
+    pub faults: Vec<(usize, Instant, Instant)>,
     /// By fault.
     pub(crate) strikes: Vec<Strikes>,
     /// Absent for a part of a replication, if no time was measured, and without windows of resources.
@@ -127,14 +127,14 @@ pub(crate) struct Observed {
     /// Absent without a fault, and without all windows.
     pub(crate) cascade: Option<Cascade>,
     /// Whether the system has not recovered from a push after the run.
-    pub(crate) has_collapsed: bool,
+    pub has_collapsed: bool,
     /// Only for a single replication that ran to its end.
     pub(crate) sections: Option<Sectioned>,
 }
 
 impl Observed {
     /// Separates what is added over replications from what is kept for each.
-    pub(crate) fn split(
+    pub fn split(
         measured: Measured,
         parts: &ModelParts<'_>,
         (schedule, end): (&Schedule, Instant),
@@ -247,7 +247,7 @@ impl Observed {
 
     /// All replications as if they were one, for figures that are computed for all of them together.
     /// `calls` are their sums.
-    pub(crate) fn all(calls: Vec<Call>, pooled: &Pooled, exhaustion: Exhaustion) -> Self {
+    pub fn all(calls: Vec<Call>, pooled: &Pooled, exhaustion: Exhaustion) -> Self {
         Self {
             calls,
             exhaustion: Some(exhaustion),
@@ -259,6 +259,6 @@ impl Observed {
 }
 
 /// `None` if the divisor is zero.
-pub(crate) fn per(value: f64, by: f64) -> Option<f64> {
+pub fn per(value: f64, by: f64) -> Option<f64> {
     (by > 0.0).then(|| value / by)
 }

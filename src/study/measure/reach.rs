@@ -4,14 +4,14 @@ use model::{Caller, Model, ServiceId, Step, Target, calls_behind};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// What some requests can reach.
-pub(crate) struct Reach {
+pub struct Reach {
     endpoints: BTreeSet<Target>,
     /// Each by its service and its number there.
     pub(crate) pools: BTreeSet<(ServiceId, usize)>,
 }
 
 impl Reach {
-    pub(crate) fn of_workload(model: &Model, workload: usize) -> Self {
+    pub fn of_workload(model: &Model, workload: usize) -> Self {
         let calls = calls_behind(model, [Caller::Workload(workload)]);
         Self::of(model, calls.iter().map(|call| call.target).collect())
     }
@@ -32,7 +32,7 @@ impl Reach {
         Self { endpoints, pools }
     }
 
-    pub(crate) fn has_service(&self, service: ServiceId) -> bool {
+    pub fn has_service(&self, service: ServiceId) -> bool {
         self.endpoints.iter().any(|own| own.service == service)
     }
 
@@ -46,7 +46,7 @@ impl Reach {
     }
 }
 
-/// See [`crate::record::Series::reached`].
+/// See [`record::Series::reached`].
 pub(crate) fn reached(model: &Model) -> BTreeMap<String, BTreeSet<String>> {
     if model.workloads.len() + model.queues.len() < 2 {
         return BTreeMap::new();

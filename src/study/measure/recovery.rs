@@ -9,9 +9,9 @@
 //! From then on, its SLOs must hold, too. They are so strict that any cluster of failures misses them, so only misses
 //! that go on from the trouble, or last to the end, are blamed on the trigger.
 
-use crate::measure::counters::succeeded;
-use crate::measure::sample::ERROR;
-use crate::measure::windows::WorkloadWindow;
+use crate::counters::succeeded;
+use crate::sample::ERROR;
+use crate::windows::WorkloadWindow;
 use clock::{Duration, Instant};
 use model::{LatencyQuantile, Model, Source};
 use policy::Outcome;
@@ -21,15 +21,15 @@ use std::ops::Range;
 
 /// The requirements for a window.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Health {
+pub struct Health {
     /// The minimum share of requests that are answered.
-    pub(crate) share: f64,
+    pub share: f64,
     /// The maximum median latency.
-    pub(crate) slowest: Option<Duration>,
+    pub slowest: Option<Duration>,
     /// Whether users wait for their responses, so that they send nothing while they hang.
-    pub(crate) is_closed: bool,
+    pub is_closed: bool,
     /// By [`Promise`]: the minimum share of requests that keep it.
-    pub(crate) promised: [f64; Promise::ALL.len()],
+    pub promised: [f64; Promise::ALL.len()],
 }
 
 /// What an SLO promises of most requests.
@@ -72,18 +72,18 @@ pub(crate) struct Steps {
 }
 
 /// A workload or a queue in one replication.
-pub(crate) struct Subject<'a> {
-    pub(crate) health: Health,
+pub struct Subject<'a> {
+    pub health: Health,
     /// The length of a window, and all of them.
-    pub(crate) windows: (Duration, Cow<'a, [WorkloadWindow]>),
+    pub windows: (Duration, Cow<'a, [WorkloadWindow]>),
     /// The ends of its steps, and their rows.
-    pub(crate) steps: (&'a [Instant], &'a [WorkloadWindow]),
+    pub steps: (&'a [Instant], &'a [WorkloadWindow]),
 }
 
 impl Subject<'_> {
     /// The time from `from` to the end of the window or step after which it was healthy; `None` if it was not
     /// before `end`.
-    pub(crate) fn recovery(&self, (from, end): (Instant, Instant)) -> Option<Duration> {
+    pub fn recovery(&self, (from, end): (Instant, Instant)) -> Option<Duration> {
         let ((length, windows), (ends, steps)) = (&self.windows, self.steps);
         // A run that was stopped early has not reached its end.
         let windows = windows.get(..end.as_nanos().div_ceil(length.as_nanos()) as usize)?;
@@ -111,14 +111,14 @@ const HEALTHY: f64 = 0.9;
 /// Without a latency SLO, responses are late if they take so many times as long as the slowest before the fault.
 const LATE_FACTOR: u128 = 4;
 /// A fault must be over before this part of a run, or the run cannot show that the system does not recover.
-pub(crate) const LATEST_END: f64 = 0.8;
+pub const LATEST_END: f64 = 0.8;
 
 /// The part of the time after the trigger that is judged at the end.
 const LAST: u64 = 10;
 
 /// Deviations above this many standard deviations are not chance: a replication has hundreds of windows, and
 /// there are many replications, of which hardly one may be wrong.
-pub(crate) const CHANCE: f64 = 4.0;
+pub const CHANCE: f64 = 4.0;
 /// That threshold as a probability: the logarithm of one in this many.
 const ODDS: f64 = 10.0;
 
@@ -135,7 +135,7 @@ struct WindowCounts {
 }
 
 /// When the part of the time after the trigger begins that is judged at the end.
-pub(crate) fn last_part((from, end): (Instant, Instant)) -> Instant {
+pub fn last_part((from, end): (Instant, Instant)) -> Instant {
     Instant::from_nanos(
         end.as_nanos()
             .saturating_sub(end.since(from).as_nanos() / LAST),
@@ -144,7 +144,7 @@ pub(crate) fn last_part((from, end): (Instant, Instant)) -> Instant {
 
 impl Health {
     /// What the SLOs of a workload require.
-    pub(crate) fn of(model: &Model, workload: usize) -> Self {
+    pub fn of(model: &Model, workload: usize) -> Self {
         let slo = model.slo.of_workload(workload);
         let tails = slo
             .latency
@@ -380,81 +380,4 @@ fn surprise(answered: f64, all: f64, share: f64) -> f64 {
         }
     };
     part(answered, share) + part(all - answered, 1.0 - share)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use policy::Outcome;
-
-    const LENGTH: Duration = Duration::from_secs(1);
-
-    /// For each window: issued, answered, failed, median in ms.
-    fn recovery(health: Health, rows: &[(u64, u64, u64, u64)], from: u64, end: u64) -> Option<u64> {
-        let window = |&(issued, answered, failed, median): &(u64, u64, u64, u64)| {
-            let mut window = WorkloadWindow {
-                issued,
-                quantiles: [u128::from(median) * 1_000_000; 5],
-                measured: u32::from(answered > 0),
-                ..Default::default()
-            };
-            window.ended[Outcome::Success as usize] = answered;
-            window.ended[Outcome::Timeout as usize] = failed;
-            window
-        };
-        let subject = Subject {
-            health,
-            windows: (LENGTH, rows.iter().map(window).collect()),
-            steps: (&[], &[]),
-        };
-        let at = |s| Instant::ZERO + Duration::from_secs(s);
-        let time = subject.recovery((at(from), at(end)))?;
-        Some(time.as_nanos() / 1_000_000_000)
-    }
-
-    const NINETY: Health = Health {
-        is_closed: false,
-        promised: [0.0; 3],
-        share: 0.9,
-        slowest: None,
-    };
-    const GOOD: (u64, u64, u64, u64) = (100, 100, 0, 5);
-    const BAD: (u64, u64, u64, u64) = (100, 10, 90, 5);
-
-    fn rows(bad: std::ops::Range<usize>, all: usize) -> Vec<(u64, u64, u64, u64)> {
-        (0..all)
-            .map(|i| if bad.contains(&i) { BAD } else { GOOD })
-            .collect()
-    }
-
-    #[test]
-    fn the_last_bad_window_ends_the_recovery() {
-        assert_eq!(recovery(NINETY, &rows(5..12, 40), 10, 40), Some(2));
-        assert_eq!(recovery(NINETY, &rows(5..10, 40), 10, 40), Some(0));
-        assert_eq!(recovery(NINETY, &rows(5..40, 40), 10, 40), None);
-        // Healthy at the end, but a run that was stopped early has no end.
-        assert_eq!(recovery(NINETY, &rows(5..12, 30), 10, 40), None);
-    }
-
-    #[test]
-    fn one_bad_window_at_the_end_is_chance() {
-        let mut rows = rows(5..12, 110);
-        rows[105] = (100, 85, 15, 5);
-        assert_eq!(recovery(NINETY, &rows, 10, 110), Some(2));
-    }
-
-    #[test]
-    fn a_backlog_and_late_answers_are_unhealthy() {
-        let full = vec![(100, 80, 0, 5); 40];
-        assert_eq!(recovery(NINETY, &full, 10, 40), None);
-        let late = vec![(100, 100, 0, 400); 40];
-        let soon = Health {
-            slowest: Some(Duration::from_millis(300)),
-            ..NINETY
-        };
-        assert_eq!(recovery(NINETY, &late, 10, 40), Some(0));
-        assert_eq!(recovery(soon, &late, 10, 40), None);
-        let idle = vec![(0, 0, 0, 0); 40];
-        assert_eq!(recovery(soon, &idle, 10, 40), Some(0));
-    }
 }

@@ -2,24 +2,24 @@
 //!
 //! Replications are added in their order, whichever thread ran them, so that floating-point sums have the same bytes.
 
-use crate::measure::figures::{Aggregation, ComponentKind, ModelParts, Row, kinds};
-use crate::measure::metrics::Metric;
-use crate::measure::observed::Observed;
-use crate::measure::sample::Tally;
+use crate::figures::{Aggregation, ComponentKind, ModelParts, Row, kinds};
+use crate::metrics::Metric;
+use crate::observed::Observed;
+use crate::sample::Tally;
 use model::Model;
 use stats::Ratio;
 use std::collections::BTreeMap;
 
-pub(crate) struct Totals {
-    pub(crate) tally: Tally,
+pub struct Totals {
+    pub tally: Tally,
     /// By metric.
-    pub(crate) metrics: Vec<Ratio>,
-    pub(crate) rows: RowTotals,
+    pub metrics: Vec<Ratio>,
+    pub rows: RowTotals,
 }
 
 /// By the key of a kind and the number of a component, and then in the order of the kind's rows.
 #[derive(Default)]
-pub(crate) struct RowTotals(BTreeMap<(&'static str, usize), Vec<Total>>);
+pub struct RowTotals(BTreeMap<(&'static str, usize), Vec<Total>>);
 
 /// One row of one component.
 #[derive(Clone, Copy)]
@@ -33,7 +33,7 @@ pub(crate) enum Total {
 }
 
 impl Totals {
-    pub(crate) fn new(model: &Model) -> Self {
+    pub fn new(model: &Model) -> Self {
         Self {
             tally: Tally::new(model),
             metrics: Vec::new(),
@@ -42,12 +42,7 @@ impl Totals {
     }
 
     /// Adds the next replications. The metrics must be the same each time.
-    pub(crate) fn add(
-        &mut self,
-        parts: &ModelParts<'_>,
-        metrics: &[Metric],
-        replications: &[Observed],
-    ) {
+    pub fn add(&mut self, parts: &ModelParts<'_>, metrics: &[Metric], replications: &[Observed]) {
         self.tally.count(parts.model, metrics, replications);
         self.metrics.resize(metrics.len(), Ratio::default());
         for (ratio, metric) in self.metrics.iter_mut().zip(metrics) {

@@ -8,12 +8,12 @@ use std::sync::LazyLock;
 
 /// A set of metrics: those of a scope, and some by name.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(crate) struct Wanted {
+pub struct Wanted {
     scope: Scope,
     /// The parts of the keys of further metrics.
     names: Vec<(Kind, String, Figure)>,
     /// Whether it has the metrics of cascades and of recovery.
-    pub(crate) has_cascade: bool,
+    pub has_cascade: bool,
 }
 
 /// Each scope includes those before it.
@@ -26,10 +26,10 @@ pub(super) enum Scope {
 
 impl Wanted {
     /// The metrics of workloads and message queues, the times of orders, and all harms: what the judge reads.
-    pub(crate) const USERS: Self = Self::of(Scope::Users);
+    pub const USERS: Self = Self::of(Scope::Users);
     /// Also how busy services, nodes, pools and locks are.
-    pub(crate) const RESOURCES: Self = Self::of(Scope::Resources);
-    pub(crate) const ALL: Self = Self::of(Scope::All);
+    pub const RESOURCES: Self = Self::of(Scope::Resources);
+    pub const ALL: Self = Self::of(Scope::All);
 
     const fn of(scope: Scope) -> Self {
         let names = Vec::new();
@@ -40,7 +40,7 @@ impl Wanted {
         }
     }
 
-    pub(crate) fn with_cascade(self, has_cascade: bool) -> Self {
+    pub fn with_cascade(self, has_cascade: bool) -> Self {
         Self {
             has_cascade,
             ..self
@@ -48,7 +48,7 @@ impl Wanted {
     }
 
     /// Also these, by their names or their paths in the JSON. Those that a model does not have are ignored.
-    pub(crate) fn and<'w>(mut self, words: impl IntoIterator<Item = &'w str>) -> Self {
+    pub fn and<'w>(mut self, words: impl IntoIterator<Item = &'w str>) -> Self {
         for key in words.into_iter().filter_map(MetricKey::parse) {
             self.has_cascade |= key.row().is_some_and(|row| row.is_of_cascade);
             if !self.has(key) {
@@ -86,7 +86,7 @@ impl Wanted {
     }
 
     /// Whether one of them needs the windows of resources. Only names make it look at the `metrics` of the model.
-    pub(crate) fn needs_windows<'m>(&self, metrics: impl FnOnce() -> &'m [Metric]) -> bool {
+    pub fn needs_windows<'m>(&self, metrics: impl FnOnce() -> &'m [Metric]) -> bool {
         self.scope == Scope::All
             || !self.names.is_empty() && metrics().iter().any(Metric::may_need_windows)
     }

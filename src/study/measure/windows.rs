@@ -4,13 +4,13 @@
 //! bytes. They are divided after all replications have ended.
 
 use super::counters::succeeded;
-use crate::measure::counters::{Counter, Ended, counters};
-use crate::measure::figures::census::CensusWindows;
-use crate::measure::figures::limit::LimitWindow;
-use crate::measure::figures::node::NodeUse;
-use crate::measure::figures::queue::QueueTotals;
-use crate::measure::figures::service::ServiceTotals;
-use crate::measure::recovery::Steps;
+use crate::counters::{Counter, Ended, counters};
+use crate::figures::census::CensusWindows;
+use crate::figures::limit::LimitWindow;
+use crate::figures::node::NodeUse;
+use crate::figures::queue::QueueTotals;
+use crate::figures::service::ServiceTotals;
+use crate::recovery::Steps;
 use clock::{Duration, Instant};
 use cluster::{EdgeId, LimitOwner};
 use stats::SparseHistogram;
@@ -18,19 +18,19 @@ use std::collections::BTreeMap;
 
 /// What is recorded window by window. The other rows stay empty.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct Windowed {
+pub struct Windowed {
     /// Workloads, edges, breakers and queues.
-    pub(crate) requests: bool,
+    pub requests: bool,
     /// Services, whose rows a cascade needs, too.
-    pub(crate) services: bool,
+    pub services: bool,
     /// Instances, nodes, pools, bulkheads and limits. The waits, peaks and exhaustion of services are found only with these.
-    pub(crate) resources: bool,
+    pub resources: bool,
     /// The distributions of latencies, which only the time series of several replications needs.
-    pub(crate) latencies: bool,
+    pub latencies: bool,
 }
 
 impl Windowed {
-    pub(crate) const ALL: Self = Self {
+    pub const ALL: Self = Self {
         requests: true,
         services: true,
         resources: true,
@@ -40,15 +40,15 @@ impl Windowed {
 
 /// Windows of one replication, or the sum of several.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub(crate) struct Windows {
+pub struct Windows {
     /// The simulated nanoseconds of each window that was reached.
-    pub(crate) covered: Vec<u128>,
+    pub covered: Vec<u128>,
     /// By workload, then window.
-    pub(crate) workloads: Vec<Vec<WorkloadWindow>>,
+    pub workloads: Vec<Vec<WorkloadWindow>>,
     /// By workload, then window: the latencies of its successes.
     pub(crate) latencies: Vec<Vec<SparseHistogram>>,
     /// By service, then window.
-    pub(crate) services: Vec<Vec<ServiceTotals>>,
+    pub services: Vec<Vec<ServiceTotals>>,
     /// By service whose ready instances are counted.
     pub(crate) census: BTreeMap<usize, CensusWindows>,
     /// By node, then window.
@@ -56,11 +56,11 @@ pub(crate) struct Windows {
     /// By pool of connections, then window: those held × nanoseconds.
     pub(crate) pools: Vec<Vec<u128>>,
     /// By queue, then window.
-    pub(crate) queues: Vec<Vec<QueueTotals>>,
+    pub queues: Vec<Vec<QueueTotals>>,
     /// By edge, then window.
-    pub(crate) edges: Vec<Vec<EdgeWindow>>,
+    pub edges: Vec<Vec<EdgeWindow>>,
     /// For each edge with a breaker, in order: open breakers × nanoseconds by window.
-    pub(crate) breakers: Vec<(EdgeId, Vec<u128>)>,
+    pub breakers: Vec<(EdgeId, Vec<u128>)>,
     /// Concurrency limits by window.
     pub(crate) limits: BTreeMap<LimitOwner, Vec<LimitWindow>>,
     /// Only of one replication.
@@ -69,28 +69,28 @@ pub(crate) struct Windows {
 
 /// A workload's requests in one window.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub(crate) struct WorkloadWindow {
-    pub(crate) issued: u64,
+pub struct WorkloadWindow {
+    pub issued: u64,
     /// By the number of the outcome.
-    pub(crate) ended: Ended,
+    pub ended: Ended,
     /// The successes that took longer than the latency SLO allows.
-    pub(crate) late: u64,
+    pub late: u64,
     /// Those that are lost work, which needs no SLO.
-    pub(crate) overdue: u64,
+    pub overdue: u64,
     /// The requests issued in this window that never end, or fail after the run and more slowly than any in it.
-    pub(crate) unanswered: u64,
+    pub unanswered: u64,
     /// Sums over replications of their [`QUANTILES`], in nanoseconds.
-    pub(crate) quantiles: [u128; QUANTILES.len()],
+    pub quantiles: [u128; QUANTILES.len()],
     /// Sum of the squares of the 99 % quantiles, from which their interval is computed.
-    pub(crate) p99_squares: u128,
+    pub p99_squares: u128,
     /// The number of replications with a success.
-    pub(crate) measured: u32,
+    pub measured: u32,
 }
 
 /// The quantiles of a window's successful requests that are kept.
 pub(crate) const QUANTILES: [f64; 5] = [0.5, 0.9, 0.95, 0.99, 0.999];
 /// The position of the one that gets an interval.
-pub(crate) const P99: usize = 3;
+pub const P99: usize = 3;
 
 counters! {
     /// The calls of an edge, in one window or up to a time.
@@ -215,12 +215,12 @@ impl WorkloadWindow {
     }
 
     /// The successes within the latency SLO.
-    pub(crate) fn good(&self) -> u64 {
+    pub fn good(&self) -> u64 {
         succeeded(&self.ended).saturating_sub(self.late)
     }
 
     /// Sets the quantiles of one replication.
-    pub(crate) fn measure(&mut self, quantiles: [u64; QUANTILES.len()]) {
+    pub fn measure(&mut self, quantiles: [u64; QUANTILES.len()]) {
         self.quantiles = quantiles.map(u128::from);
         self.p99_squares = self.quantiles[P99].saturating_mul(self.quantiles[P99]);
         self.measured = 1;
@@ -228,7 +228,7 @@ impl WorkloadWindow {
 
     /// Half of the 95 % interval of the `p99` of all replications together, in nanoseconds, by sectioning: Student's t with the
     /// spread of their own quantiles around it. `None` if fewer than two have measured any.
-    pub(crate) fn p99_half_width(&self, p99: u64) -> Option<f64> {
+    pub fn p99_half_width(&self, p99: u64) -> Option<f64> {
         let (n, p99) = (u128::from(self.measured), u128::from(p99));
         if n < 2 {
             return None;
@@ -241,7 +241,7 @@ impl WorkloadWindow {
         Some(stats::student_t_quantile(0.975, n - 1.0) * variance_of_mean.sqrt())
     }
 
-    fn add(&mut self, other: &Self) {
+    pub fn add(&mut self, other: &Self) {
         self.issued += other.issued;
         self.ended = self.ended.plus(other.ended);
         self.unanswered += other.unanswered;
@@ -259,7 +259,7 @@ impl WorkloadWindow {
 const PARTS: usize = 24;
 
 /// The highest ratio of the two sums that `terms` gives, in any part of the time after the warm-up. That begins in the window `first`.
-pub(crate) fn busiest(
+pub fn busiest(
     rows: &[ServiceTotals],
     first: usize,
     terms: impl Fn(&ServiceTotals) -> (u128, u128),
@@ -270,49 +270,4 @@ pub(crate) fn busiest(
         pairs.push(terms(row));
     }
     stats::peak_ratio(&pairs, (rows.len() / PARTS).max(1))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_interval_of_a_windows_p99_is_students() {
-        let mut sum = WorkloadWindow::default();
-        for p99 in [100, 110, 90, 120] {
-            let mut one = WorkloadWindow::default();
-            one.measure([0, 0, 0, p99, 0]);
-            assert_eq!(one.p99_half_width(p99), None, "one has no interval");
-            sum.add(&one);
-        }
-        // Mean 105, standard deviation 12.9099, t(0.975, 3) = 3.18245: 3.18245 × 12.9099 / 2.
-        let half = sum.p99_half_width(105).unwrap();
-        assert!((half - 20.5426).abs() < 1e-3, "{half}");
-        sum.p99_squares = u128::MAX;
-        assert_eq!(sum.p99_half_width(105), None, "beyond what can be counted");
-    }
-
-    #[test]
-    fn the_busiest_hour_of_a_day() {
-        // 48 windows of half an hour; from the 20th to the 23rd two workers are busy, else one.
-        let busy = |window: u128| if (20..24).contains(&window) { 2 } else { 1 };
-        let row = |window| ServiceTotals {
-            serving: 1800 * busy(window),
-            up: 1800,
-            ..ServiceTotals::default()
-        };
-        let mut rows: Vec<ServiceTotals> = (0..48).map(row).collect();
-        assert_eq!(busiest(&rows, 0, |row| (row.serving, row.up)), Some(2.0));
-        assert_eq!(
-            busiest(&rows, 24, |row| (row.serving, row.up)),
-            Some(1.0),
-            "all of that was warm-up"
-        );
-        assert_eq!(busiest(&rows, 48, |row| (row.serving, row.up)), None);
-        // Where their number changes, it is the share of each: two of four are as busy as one of two.
-        for (window, row) in (0..).zip(&mut rows) {
-            row.up = 3600 * busy(window);
-        }
-        assert_eq!(busiest(&rows, 0, |row| (row.serving, row.up)), Some(0.5));
-    }
 }

@@ -1,14 +1,14 @@
 //! Intervals within the only replication of a run, by the means of its sections.
 
-use crate::measure::figures::times::Statistic;
-use crate::measure::key::Figure;
-use crate::measure::metrics::{Basis, Metric, Metrics};
-use crate::measure::observed::Observed;
-use crate::measure::sample::{ERROR, Sample, Spread, Tally};
-use crate::measure::schedule::Schedule;
-use crate::measure::sections::Section;
-use crate::record::{MetricRecord, WithinEstimate, WithinRunRecord};
+use crate::figures::times::Statistic;
+use crate::key::Figure;
+use crate::metrics::{Basis, Metric, Metrics};
+use crate::observed::Observed;
+use crate::sample::{ERROR, Sample, Spread, Tally};
+use crate::schedule::Schedule;
+use crate::sections::Section;
 use model::{Model, Workload, timeline};
+use record::{MetricRecord, WithinEstimate, WithinRunRecord};
 use stats::student_t_quantile;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,7 +17,7 @@ use std::collections::{BTreeMap, BTreeSet};
 const MIN_INDEPENDENT: f64 = 120.0;
 
 /// For all metrics that sections have; `None` without sections. Their spreads are added to the replication's tally.
-pub(crate) fn within_run(
+pub fn within_run(
     metrics: &Metrics,
     observed: &Observed,
     tally: &mut Tally,
@@ -107,12 +107,12 @@ impl Values {
 
 /// Whether nothing in a model changes at a set time: only then do parts of a run differ by chance alone. Faults
 /// that recur at random do not matter.
-pub(crate) fn is_steady(model: &Model) -> bool {
+pub fn is_steady(model: &Model) -> bool {
     timeline(model).iter().all(|event| event.start.is_none())
 }
 
 /// Warnings for a run that is too short for intervals within it.
-pub(crate) fn warnings(
+pub fn warnings(
     model: &Model,
     within: Option<&WithinRunRecord>,
     metrics: &BTreeMap<String, MetricRecord>,

@@ -27,7 +27,7 @@ pub struct Advice {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub library: Vec<LibraryBlock>,
     #[serde(skip)]
-    pub(crate) sets: Unsaved,
+    pub sets: Unsaved,
 }
 
 /// A change that a search offers.
@@ -46,7 +46,7 @@ pub struct Fix {
 
 /// No part of a record: one that was saved and read again is the same without them.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Unsaved<T = Vec<Set>>(pub(crate) T);
+pub struct Unsaved<T = Vec<Set>>(pub T);
 
 impl<T> PartialEq for Unsaved<T> {
     fn eq(&self, _: &Self) -> bool {

@@ -31,7 +31,7 @@ pub struct Ranges {
 
 impl Ranges {
     /// The dependence of an SLO, by the name of its metric, in a run or in one setting of a comparison.
-    pub(crate) fn of_objective(&self, setting: Option<&str>, metric: &str) -> Option<&Dependence> {
+    pub fn of_objective(&self, setting: Option<&str>, metric: &str) -> Option<&Dependence> {
         self.depends.iter().find(|one| {
             let subject = &one.subject;
             one.is_objective() && subject.metric == metric && subject.setting.as_deref() == setting
@@ -155,4 +155,11 @@ pub struct Effect {
     pub from: Option<f64>,
     /// With this value.
     pub to: Option<f64>,
+}
+
+impl Dependence {
+    /// The doubt that it casts on a verdict.
+    pub fn doubt(&self) -> super::Doubt {
+        super::Doubt::DependsOn(self.depends_on.iter().map(|on| on.path.clone()).collect())
+    }
 }

@@ -1,7 +1,7 @@
 //! What is closest to its limit.
 
 use super::advice::Fix;
-use super::keywords::keywords;
+use super::keywords;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

@@ -33,12 +33,12 @@ pub struct Causes {
 
 impl Causes {
     /// The number of windows that the run reached.
-    pub(crate) fn windows(&self) -> usize {
+    pub fn windows(&self) -> usize {
         self.ended.values().map(Vec::len).max().unwrap_or(0)
     }
 
     /// The number of requests that ended in some windows.
-    pub(crate) fn ended_in(&self, is_counted: impl Fn(usize) -> bool) -> u64 {
+    pub fn ended_in(&self, is_counted: impl Fn(usize) -> bool) -> u64 {
         self.ended_by_workload(is_counted).values().sum()
     }
 
@@ -60,7 +60,7 @@ impl Causes {
     }
 
     /// The last event with this label that began until then, or else the first.
-    pub(crate) fn span_before(&self, label: &str, time_s: f64) -> Option<&FaultSpan> {
+    pub fn span_before(&self, label: &str, time_s: f64) -> Option<&FaultSpan> {
         let mut named = self.events.iter().filter(|span| span.label == label);
         let before = named.clone().filter(|span| span.from_s <= time_s);
         before
@@ -69,7 +69,7 @@ impl Causes {
     }
 
     /// The path of an event in the model.
-    pub(crate) fn key_of(&self, event: &FaultSpan) -> Option<&String> {
+    pub fn key_of(&self, event: &FaultSpan) -> Option<&String> {
         self.settings
             .as_ref()?
             .key_of(&event.label, Some(event.from_s))
@@ -113,7 +113,7 @@ pub struct Cause {
 
 impl Cause {
     /// A link that has nothing but its kind and its place.
-    pub(crate) fn new(what: CauseKind, at: &str) -> Self {
+    pub fn new(what: CauseKind, at: &str) -> Self {
         Self {
             what,
             at: at.to_owned(),

@@ -9,8 +9,8 @@ use std::sync::Arc;
 #[derive(Clone, Debug, Default)]
 pub struct Clues {
     /// By workload and `queues.NAME`.
-    pub(crate) profiles: BTreeMap<String, Profile>,
-    pub(crate) limits: Arc<Limits>,
+    pub profiles: BTreeMap<String, Profile>,
+    pub limits: Arc<Limits>,
 }
 
 /// They do not tell two runs apart: whether there is a profile depends on the event loop, and the limits have lines of files.

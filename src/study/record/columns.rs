@@ -1,6 +1,6 @@
 //! The columns of `timeseries.csv`. The figures of an incident are means of the same values.
 
-use super::keywords::keywords;
+use super::keywords;
 use super::{RunRecord, WorkloadSeries};
 use itertools::chain;
 use std::borrow::Cow;

@@ -1,7 +1,7 @@
 //! The table of consequences: what each setting does, and the price and the verdict that follow from that.
 
 use super::Verdict;
-use super::keywords::keywords;
+use super::keywords;
 use super::unit::Unit;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -243,7 +243,7 @@ impl Consequences {
     }
 
     /// The choice that follows from its rows, if its settings can be compared.
-    pub(crate) fn fair_choice(&self) -> Choice {
+    pub fn fair_choice(&self) -> Choice {
         let mends_an_slo = |baseline: usize| {
             let mut verdicts = self
                 .rows

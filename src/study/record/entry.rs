@@ -1,6 +1,6 @@
 //! The figures of one measured component, such as a queue, by their keys.
 //!
-//! [`crate::measure::figures`] declares the keys and their meaning. Records of older versions may lack some.
+//! [`measure::figures`] declares the keys and their meaning. Records of older versions may lack some.
 
 use super::{Estimate, Keyword};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
@@ -80,7 +80,7 @@ impl Entry {
     }
 
     /// The key of the highest value that any run has for a maximum.
-    pub(crate) fn worst_run(key: &str) -> String {
+    pub fn worst_run(key: &str) -> String {
         format!("worst_run.{key}")
     }
 
@@ -274,41 +274,5 @@ impl<'de> Visitor<'de> for NodeVisitor {
             entries.push(entry);
         }
         Ok(Node::Map(entries))
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn dotted_keys_round_trip_through_nested_json() {
-        let estimate = Estimate {
-            mean: Some(1.5),
-            low: None,
-            high: Some(2.0),
-        };
-        let entry = Entry::from_iter([
-            ("protocol", Value::Word("saga".into())),
-            ("pre_vote", Value::Flag(true)),
-            ("started", Value::Count(7)),
-            (
-                "failed",
-                Value::Kinds(BTreeMap::from([("timeout".to_owned(), 3)])),
-            ),
-            ("time_ms.p50", Value::Number(None)),
-            ("time_ms.max", Value::Number(Some(4.0))),
-            ("time", Value::Estimate(estimate)),
-        ]);
-        let text = serde_json::to_string(&entry).unwrap();
-        assert_eq!(
-            text,
-            r#"{"protocol":"saga","pre_vote":true,"started":7,"failed":{"timeout":3},"time_ms":{"p50":null,"max":4.0},"time":{"mean":1.5,"low":null,"high":2.0}}"#
-        );
-        assert_eq!(serde_json::from_str::<Entry>(&text).unwrap(), entry);
-        let none = Entry::from_iter([("failed", Value::Kinds(BTreeMap::new()))]);
-        let text = serde_json::to_string(&none).unwrap();
-        assert_eq!(text, r#"{"failed":{}}"#);
-        assert_eq!(serde_json::from_str::<Entry>(&text).unwrap(), none);
     }
 }

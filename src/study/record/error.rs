@@ -157,7 +157,7 @@ pub enum StudyError {
 }
 
 impl StudyError {
-    pub(crate) fn no_such(
+    pub fn no_such(
         kind: &'static str,
         name: &str,
         known: impl IntoIterator<Item = String>,
@@ -174,7 +174,7 @@ impl StudyError {
 const MAX_LISTED: usize = 20;
 
 /// The metrics of what a wrong name begins with, such as a service, or all of them if there is no such thing.
-fn related(name: &str, known: &[String]) -> String {
+pub fn related(name: &str, known: &[String]) -> String {
     let whole = format!("{name}.");
     let scopes = whole.rmatch_indices('.').map(|(at, _)| &whole[..=at]);
     let of = |scope| Vec::from_iter(known.iter().filter(|one| one.starts_with(scope)));
@@ -220,24 +220,5 @@ fn way_out(error: &io::Error) -> &'static str {
             "choose a writable folder with `--out`"
         }
         _ => "choose another folder with `--out`",
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn an_unknown_metric_lists_those_of_the_same_thing() {
-        let known = [
-            "users.issued",
-            "services.db.refused",
-            "services.db.wasted",
-            "services.web.refused",
-        ];
-        let known: Vec<String> = known.map(str::to_owned).into();
-        let of = "`services.db.refused`, `services.db.wasted` and 2 more";
-        assert!(related("services.db.queue.mean", &known).starts_with(of));
-        assert!(related("p99", &known).ends_with("`services.web.refused`"));
     }
 }

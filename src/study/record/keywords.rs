@@ -1,24 +1,26 @@
 //! Enums whose variants are words in results: the same in JSON, its schema and tables.
 
-/// Declares an enum, and the word for each of its variants. It is public unless it begins with `pub(crate) enum`.
+/// Declares an enum, and the word for each of its variants.
+#[macro_export]
 macro_rules! keywords {
-    ($(#[$about:meta])* $vis:vis enum $name:ident { $($(#[$doc:meta])* $variant:ident = $word:literal,)* }) => {
+    ($(#[$about:meta])* $name:ident { $($(#[$doc:meta])* $variant:ident = $word:literal,)* }) => {
         $(#[$about])*
         #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
         #[derive(serde::Serialize, serde::Deserialize, schemars::JsonSchema)]
-        $vis enum $name {
+        pub enum $name {
             $($(#[$doc])* #[serde(rename = $word)] $variant,)*
         }
 
         impl $name {
             /// The word in results.
-            $vis const fn name(self) -> &'static str {
+            pub const fn name(self) -> &'static str {
                 match self {
                     $(Self::$variant => $word,)*
                 }
             }
 
-            pub(crate) fn of_word(word: &str) -> Option<Self> {
+            /// The variant with this word.
+            pub fn of_word(word: &str) -> Option<Self> {
                 match word {
                     $($word => Some(Self::$variant),)*
                     _ => None,
@@ -34,9 +36,4 @@ macro_rules! keywords {
             }
         }
     };
-    ($(#[$about:meta])* $name:ident $variants:tt) => {
-        keywords! { $(#[$about])* pub enum $name $variants }
-    };
 }
-
-pub(crate) use keywords;

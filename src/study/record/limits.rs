@@ -19,7 +19,7 @@ pub struct Origin {
 
 impl Origin {
     /// Of the key at a path, whose block has this `preset`.
-    pub(crate) fn of(sources: &model::Sources, path: &str, preset: Option<String>) -> Self {
+    pub fn of(sources: &model::Sources, path: &str, preset: Option<String>) -> Self {
         let paths = std::iter::successors(Some(path), |path| Some(path.rsplit_once('.')?.0));
         let nearest = paths
             .enumerate()
@@ -43,40 +43,40 @@ impl Origin {
 
 /// A setting at one place in a model.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub(crate) struct Limit {
+pub struct Limit {
     /// As `--set` takes it.
-    pub(crate) path: String,
+    pub path: String,
     /// The key of its block and its own: `lease.expiry`.
-    pub(crate) id: String,
+    pub id: String,
     /// As YAML.
-    pub(crate) value: String,
+    pub value: String,
     /// Its value as a number. Times are milliseconds.
-    pub(crate) amount: Option<f64>,
+    pub amount: Option<f64>,
     /// Where it acts, named as in chains of causes.
-    pub(crate) places: Vec<String>,
+    pub places: Vec<String>,
 }
 
 impl Limit {
     /// Whether it is a switch that is on.
-    pub(crate) fn is_on(&self) -> bool {
+    pub fn is_on(&self) -> bool {
         self.value == "true"
     }
 }
 
 /// A fault, a change, or a change of the load.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub(crate) struct WrittenEvent {
+pub struct WrittenEvent {
     /// As in chains of causes.
-    pub(crate) label: String,
-    pub(crate) path: String,
+    pub label: String,
+    pub path: String,
     /// What happens, as a clause.
-    pub(crate) words: String,
-    pub(crate) location: Option<String>,
+    pub words: String,
+    pub location: Option<String>,
     /// `None` if it strikes at random times.
-    pub(crate) start_s: Option<f64>,
+    pub start_s: Option<f64>,
     /// For a drain: the services that no disruption budget protects, and that have all their instances there.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub(crate) evicted: Vec<String>,
+    pub evicted: Vec<String>,
 }
 
 /// A service, a policy or a queue: its path, the places at which it acts, and its keys.
@@ -84,12 +84,12 @@ pub(crate) type Owner = (String, Vec<String>, Option<serde_json::Value>);
 
 /// The limits of a run. Finding them takes as long as thousands of requests, so it waits until they are needed.
 #[derive(Default)]
-pub(crate) struct Limits {
+pub struct Limits {
     /// Absent in a record that was read from a folder.
-    pub(crate) written: Option<Vec<Owner>>,
-    pub(crate) found: OnceLock<Vec<Limit>>,
+    pub written: Option<Vec<Owner>>,
+    pub found: OnceLock<Vec<Limit>>,
     /// By their start.
-    pub(crate) events: Vec<WrittenEvent>,
+    pub events: Vec<WrittenEvent>,
 }
 
 impl std::fmt::Debug for Limits {
@@ -99,7 +99,7 @@ impl std::fmt::Debug for Limits {
 }
 
 /// A place without its folder: `shop.yaml:12`. `None` for a `--set`.
-pub(crate) fn short_location(place: &model::Location) -> Option<String> {
+pub fn short_location(place: &model::Location) -> Option<String> {
     (place.file != "--set").then(|| format!("{}:{}", file_name(&place.file), place.line))
 }
 

@@ -1,6 +1,6 @@
 //! The mechanisms by which requests fail or wait. Only this module reads what a link of a chain stands for.
 
-use super::keywords::keywords;
+use super::keywords;
 use super::{Cause, CauseKind, DueKind};
 
 keywords! {
@@ -127,7 +127,7 @@ keywords! {
 
 /// The part that a mechanism plays in a chain.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Role {
+pub enum Role {
     /// Healthy requests spend their time in it, too.
     Activity,
     /// A request waits for others; the rest of the chain is what one of those does.
@@ -139,7 +139,7 @@ pub(crate) enum Role {
 }
 
 impl Mechanism {
-    pub(crate) fn role(self) -> Role {
+    pub fn role(self) -> Role {
         use Mechanism::*;
         match self {
             SelfTime | ColdCode | Wait | Network | Replication | Transaction | Messaging
@@ -153,7 +153,7 @@ impl Mechanism {
     }
 
     /// Whether more requests make it worse.
-    pub(crate) fn grows_with_load(self) -> bool {
+    pub fn grows_with_load(self) -> bool {
         use Mechanism::*;
         self.role() == Role::Resource
             || matches!(
@@ -173,7 +173,7 @@ impl Mechanism {
 
 impl Cause {
     /// `None` for a link that only leads on to the next one.
-    pub(crate) fn mechanism(&self) -> Option<Mechanism> {
+    pub fn mechanism(&self) -> Option<Mechanism> {
         use {CauseKind as C, DueKind as D, Mechanism as M};
         let named = self.how.as_deref().and_then(M::of_word);
         let due = self.due_to.as_ref().map(|due| due.kind);
@@ -229,19 +229,19 @@ impl Cause {
     }
 
     /// The `service.endpoint` of the request that holds what this link waits for, if that is known.
-    pub(crate) fn holder(&self) -> Option<&str> {
+    pub fn holder(&self) -> Option<&str> {
         self.how.as_deref().filter(|how| how.contains('.'))
     }
 
     /// What `how` says of a step that belongs to the opening of a connection.
-    pub(crate) const CONNECTING: &str = "connect";
+    pub const CONNECTING: &str = "connect";
 
-    pub(crate) fn is_connecting(&self) -> bool {
+    pub fn is_connecting(&self) -> bool {
         self.how.as_deref() == Some(Self::CONNECTING)
     }
 
     /// The fault, the version or the configuration that is in effect at this link.
-    pub(crate) fn event(&self) -> Option<&super::DueTo> {
+    pub fn event(&self) -> Option<&super::DueTo> {
         let is_event = |due: &&super::DueTo| {
             matches!(
                 due.kind,

@@ -1,6 +1,6 @@
 //! The objectives of a run, and whether they were met.
 
-use super::keywords::keywords;
+use super::keywords;
 use super::unit::Unit;
 use super::{Doubt, Keyword};
 use schemars::JsonSchema;
@@ -20,7 +20,7 @@ keywords! {
 
 impl Verdict {
     /// Missed if any is, otherwise unclear if any is; `None` of none.
-    pub(crate) fn weakest(verdicts: impl IntoIterator<Item = Self>) -> Option<Self> {
+    pub fn weakest(verdicts: impl IntoIterator<Item = Self>) -> Option<Self> {
         verdicts
             .into_iter()
             .min_by_key(|verdict| verdict.strength())
@@ -56,7 +56,7 @@ keywords! {
 
 impl Harm {
     /// The harm that an SLO of this name limits.
-    pub(crate) fn named(name: &str) -> Option<Self> {
+    pub fn named(name: &str) -> Option<Self> {
         Self::of_word(name)
     }
 }

@@ -6,18 +6,18 @@ use serde::{Deserialize, Serialize};
 
 /// Samples of what requests or messages were waiting for, over the first replications.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub(crate) struct Profile {
+pub struct Profile {
     /// The SLO that is missed by most, such as `latency.p99`. Without one, the slowest 1 % are the slow ones.
-    pub(crate) objective: Option<String>,
+    pub objective: Option<String>,
     /// Whether more than the slowest 1 % count as lost work for lack of an SLO, and are the slow ones instead.
     #[serde(default)]
-    pub(crate) has_default_limit: bool,
+    pub has_default_limit: bool,
     /// The latency above which one is slow.
-    pub(crate) limit_ms: f64,
-    pub(crate) slow: Population,
-    pub(crate) ordinary: Population,
-    pub(crate) chains: Vec<Vec<Cause>>,
-    pub(crate) rows: Vec<ProfileRow>,
+    pub limit_ms: f64,
+    pub slow: Population,
+    pub ordinary: Population,
+    pub chains: Vec<Vec<Cause>>,
+    pub rows: Vec<ProfileRow>,
 }
 
 /// The slow or the ordinary requests.
@@ -33,18 +33,18 @@ pub struct Population {
 
 /// The nanoseconds that were spent in a chain; for dead letters, their number.
 #[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize)]
-pub(crate) struct ProfileRow {
-    pub(crate) fate: Fate,
+pub struct ProfileRow {
+    pub fate: Fate,
     /// 0 for ordinary requests and dead letters, whose times do not matter.
-    pub(crate) window: u32,
-    pub(crate) chain: u32,
-    pub(crate) weight: f64,
+    pub window: u32,
+    pub chain: u32,
+    pub weight: f64,
 }
 
 /// What became of a sampled request or message.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub(crate) enum Fate {
+pub enum Fate {
     Ordinary,
     Slow,
     Failed,
@@ -52,7 +52,7 @@ pub(crate) enum Fate {
 
 impl Profile {
     /// The rows of one fate, each with its chain.
-    pub(crate) fn of(&self, fate: Fate) -> impl Iterator<Item = (&ProfileRow, &[Cause])> + Clone {
+    pub fn of(&self, fate: Fate) -> impl Iterator<Item = (&ProfileRow, &[Cause])> + Clone {
         let rows = self.rows.iter().filter(move |row| row.fate == fate);
         rows.filter_map(|row| Some((row, &**self.chains.get(row.chain as usize)?)))
     }
@@ -62,19 +62,19 @@ impl Profile {
 const QUEUES: &str = "queues.";
 
 /// The name of a queue, if a subject is one.
-pub(crate) fn queue_of(subject: &str) -> Option<&str> {
+pub fn queue_of(subject: &str) -> Option<&str> {
     subject.strip_prefix(QUEUES)
 }
 
 impl RunRecord {
     /// The workloads and the queues, named as in SLOs: `shoppers`, `queues.jobs`.
-    pub(crate) fn subjects(&self) -> impl Iterator<Item = (String, &Entry)> {
+    pub fn subjects(&self) -> impl Iterator<Item = (String, &Entry)> {
         let workloads = (self.workloads.iter()).map(|(name, entry)| (name.clone(), entry));
         workloads
             .chain((self.queues.iter()).map(|(name, entry)| (format!("{QUEUES}{name}"), entry)))
     }
 
-    pub(crate) fn profile(&self, subject: &str) -> Option<&Profile> {
+    pub fn profile(&self, subject: &str) -> Option<&Profile> {
         self.clues.profiles.get(subject)
     }
 }

@@ -35,6 +35,41 @@ pub enum Criterion {
     TailLatency,
 }
 
+impl Criterion {
+    /// Its name in results.
+    pub fn name(&self) -> &'static str {
+        match self {
+            Self::Slos => "slos",
+            Self::Recovery => "recovery",
+            Self::Harm => "harm",
+            Self::Shortfall => "shortfall",
+            Self::Goal(_) => "goal",
+            Self::Served => "served",
+            Self::Cost => "cost",
+            Self::Budget => "budget",
+            Self::LostWork => "lost_work",
+            Self::Degraded => "degraded",
+            Self::TimeToRecover => "time_to_recover",
+            Self::TailLatency => "tail_latency",
+        }
+    }
+
+    /// The unit of its values.
+    pub fn unit(&self) -> Unit {
+        match self {
+            Self::Goal(goal) => goal.unit,
+            Self::Slos | Self::Cost => Unit::Count,
+            Self::TimeToRecover | Self::TailLatency => Unit::Milliseconds,
+            _ => Unit::Ratio,
+        }
+    }
+
+    /// Whether its terms are shares of cases that went wrong. A component without any case then adds nothing.
+    pub fn is_share(&self) -> bool {
+        !matches!(self, Self::Goal(_)) && self.unit() == Unit::Ratio
+    }
+}
+
 /// What is made small or large.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
 pub struct Goal {
@@ -44,6 +79,17 @@ pub struct Goal {
     pub maximize: bool,
     /// The unit of its values.
     pub unit: Unit,
+}
+
+impl Goal {
+    /// A value as something of which less is better. For an availability, that is what it lacks.
+    pub fn loss(&self, value: f64) -> f64 {
+        match (self.maximize, self.unit) {
+            (false, _) => value,
+            (true, Unit::Ratio) => 1.0 - value,
+            (true, _) => -value,
+        }
+    }
 }
 
 /// Why the first setting of a ranking is first.
@@ -134,7 +180,7 @@ pub struct RankInput {
 }
 
 impl RankInput {
-    pub(crate) fn evidence(&self) -> Evidence {
+    pub fn evidence(&self) -> Evidence {
         Evidence {
             metric: self.metric.clone(),
             condition: self.condition.unwrap_or_default(),

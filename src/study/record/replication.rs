@@ -25,7 +25,7 @@ pub struct ReplicationResult {
 }
 
 /// A metric over the replications that measured it. Each of its cases counts alike.
-pub(crate) fn summary(runs: &[ReplicationResult], metric: usize) -> Summary {
+pub fn summary(runs: &[ReplicationResult], metric: usize) -> Summary {
     Ratio::of(
         runs.iter()
             .map(|run| (run.values[metric], run.weights[metric])),
@@ -34,7 +34,7 @@ pub(crate) fn summary(runs: &[ReplicationResult], metric: usize) -> Summary {
 }
 
 /// By replication: what it [adds to that summary](Ratio::linearized).
-pub(crate) fn contributions(runs: &[ReplicationResult], metric: usize) -> Vec<Option<f64>> {
+pub fn contributions(runs: &[ReplicationResult], metric: usize) -> Vec<Option<f64>> {
     Ratio::linearized(
         runs.iter()
             .map(|run| (run.values[metric], run.weights[metric])),
@@ -52,36 +52,20 @@ pub fn of_maximum(record: &RunRecord, entry: &Entry, key: &str) -> &'static str 
 }
 
 /// The number of violated invariants.
-pub(crate) fn violations(runs: &[ReplicationResult]) -> u64 {
+pub fn violations(runs: &[ReplicationResult]) -> u64 {
     runs.iter().map(|t| t.violations.len() as u64).sum()
 }
 
 /// The fingerprint of several replications in their order, as 16 hexadecimal digits.
-pub(crate) fn fingerprint(replications: impl Iterator<Item = u64>) -> String {
+pub fn fingerprint(replications: impl Iterator<Item = u64>) -> String {
     format!("{:016x}", replications.reduce(chain).unwrap_or_default())
 }
 
 /// Continues the fingerprint of a run with that of its next replication (FNV-1a over its bytes).
-pub(crate) fn chain(before: u64, next: u64) -> u64 {
+pub fn chain(before: u64, next: u64) -> u64 {
     next.to_le_bytes().iter().fold(before, |hash, byte| {
         (hash ^ u64::from(*byte)).wrapping_mul(0x0000_0100_0000_01b3)
     })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_fingerprint_of_a_chain_is_fnv() {
-        // The hash of "foobar\0\0", computed byte by byte by the definition of FNV-1a.
-        let word = u64::from_le_bytes(*b"foobar\0\0");
-        let foobar = 0x8594_4171_f739_67e8_u64;
-        let prime = 0x0000_0100_0000_01b3_u64;
-        // 0x85944171f73967e8 is the published FNV-1a of "foobar"; two zero bytes multiply twice.
-        let expected = foobar.wrapping_mul(prime).wrapping_mul(prime);
-        assert_eq!(chain(0xcbf2_9ce4_8422_2325, word), expected);
-    }
 }
 
 #[test]

@@ -258,7 +258,7 @@ pub struct FaultSpan {
 
 impl FaultSpan {
     /// The label of a time in which a service has no leader.
-    pub(crate) fn leaderless_label(service: &str) -> String {
+    pub fn leaderless_label(service: &str) -> String {
         format!("{service} leaderless")
     }
 }

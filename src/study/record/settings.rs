@@ -33,10 +33,10 @@ pub struct CallSettings {
 }
 
 impl CallSettings {
-    pub(crate) const IMPLEMENTATION: &str = "custom:";
+    pub const IMPLEMENTATION: &str = "custom:";
 
     /// The names of the plugins and other implementations of its `custom` layers.
-    pub(crate) fn implementations(&self) -> impl Iterator<Item = &str> {
+    pub fn implementations(&self) -> impl Iterator<Item = &str> {
         self.layers
             .iter()
             .filter_map(|layer| layer.strip_prefix(Self::IMPLEMENTATION))
@@ -112,12 +112,12 @@ pub struct QueueSettings {
 impl Settings {
     /// The key in the model of an event that began at a time. `events` has the first one of each label under that label,
     /// and the others with their times.
-    pub(crate) fn key_of(&self, label: &str, from_s: Option<f64>) -> Option<&String> {
+    pub fn key_of(&self, label: &str, from_s: Option<f64>) -> Option<&String> {
         let later = from_s.and_then(|from_s| self.events.get(&Self::timed(label, from_s)));
         later.or_else(|| self.events.get(label))
     }
 
-    pub(crate) fn timed(label: &str, from_s: f64) -> String {
+    pub fn timed(label: &str, from_s: f64) -> String {
         format!("{label} at {from_s:.3} s")
     }
 }

@@ -1,6 +1,6 @@
 //! The unit of a figure, and the direction in which it should change.
 
-use super::keywords::keywords;
+use super::keywords;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

@@ -1,15 +1,15 @@
 //! What a search advises: its command and its patch.
 
 use super::shell::run_command;
-use crate::record::advice::Unsaved;
 use itertools::Itertools;
 use model::{Loaded, Set};
+use record::advice::Unsaved;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Number, Value};
 use similar::TextDiff;
 
-pub use crate::record::advice::{Advice, ByHand, Export, FileChange, Fix, LibraryBlock, Settings};
+pub use record::advice::{Advice, ByHand, Export, FileChange, Fix, LibraryBlock, Settings};
 
 /// An assumed value with which the answer would be another.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
@@ -47,30 +47,28 @@ impl<'a> ModelFile<'a> {
     }
 }
 
-impl Advice {
-    /// `is_new` tells the settings that differ from those with which the question was asked.
-    pub(crate) fn new(file: ModelFile<'_>, all: &[Set], is_new: impl Fn(&Set) -> bool) -> Self {
-        // The file itself does not have what was only set for the question.
-        let was_set = |set: &Set| file.sets.iter().any(|own| own.path == set.path);
-        let changes = latest(all.iter().filter(|set| is_new(set) || was_set(set)));
-        let kept = file.sets.iter();
-        let kept = kept.filter(|own| changes.iter().all(|set| set.path != own.path));
-        let sets = Vec::from_iter(kept.chain(&changes).cloned());
-        // A set that replaces a whole map would take its comments with it.
-        let is_within = |set: &Set| {
-            let mut maps = all.iter().map(|map| format!("{}.", map.path));
-            maps.any(|map| set.path.starts_with(&map))
-        };
-        let edited = model::edited(file.text, &changes)
-            .filter(|text| text != file.text && !all.iter().any(is_within));
-        Self {
-            settings: settings(all),
-            command: (!changes.is_empty()).then(|| run_command(file.name, &sets, &[])),
-            patch: edited.map(|text| diff(file, &text)),
-            export: None,
-            library: Vec::new(),
-            sets: Unsaved(sets),
-        }
+/// `is_new` tells the settings that differ from those with which the question was asked.
+pub(crate) fn advise(file: ModelFile<'_>, all: &[Set], is_new: impl Fn(&Set) -> bool) -> Advice {
+    // The file itself does not have what was only set for the question.
+    let was_set = |set: &Set| file.sets.iter().any(|own| own.path == set.path);
+    let changes = latest(all.iter().filter(|set| is_new(set) || was_set(set)));
+    let kept = file.sets.iter();
+    let kept = kept.filter(|own| changes.iter().all(|set| set.path != own.path));
+    let sets = Vec::from_iter(kept.chain(&changes).cloned());
+    // A set that replaces a whole map would take its comments with it.
+    let is_within = |set: &Set| {
+        let mut maps = all.iter().map(|map| format!("{}.", map.path));
+        maps.any(|map| set.path.starts_with(&map))
+    };
+    let edited = model::edited(file.text, &changes)
+        .filter(|text| text != file.text && !all.iter().any(is_within));
+    Advice {
+        settings: settings(all),
+        command: (!changes.is_empty()).then(|| run_command(file.name, &sets, &[])),
+        patch: edited.map(|text| diff(file, &text)),
+        export: None,
+        library: Vec::new(),
+        sets: Unsaved(sets),
     }
 }
 

@@ -1,22 +1,22 @@
 //! Effects of a loss beyond less capacity: services without any instance, and callers that still send to lost
 //! instances.
 
-use crate::StudyError;
-use crate::measure::key::{Figure, Kind};
-use crate::record::edge;
-use crate::trials::loss::Loss;
-use crate::trials::scales::startup;
-use crate::trials::variant::Variant;
 use clock::Duration;
 use cluster::World;
 use itertools::Itertools;
+use measure::key::{Figure, Kind};
 use model::{Model, Place, ReplicationProtocol, Service};
+use record::edge;
+use record::error::StudyError;
+use trials::loss::Loss;
+use trials::scales::startup;
+use trials::variant::Variant;
 
 /// Callers that send less than this share of their attempts to lost instances have detected the loss.
 const FOUND_OUT: f64 = 0.01;
 
 /// Services that are called, or hold a message queue, and have no instance left; then those that have no majority.
-pub(crate) fn gone(model: &Model, loss: &Loss) -> Result<[Vec<String>; 2], StudyError> {
+pub fn gone(model: &Model, loss: &Loss) -> Result<[Vec<String>; 2], StudyError> {
     let places = loss.places(model)?;
     let world = World::new(model, model.run.seed, 0);
     let mut left = world.instances_outside(&places);

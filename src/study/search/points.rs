@@ -2,13 +2,13 @@
 //!
 //! The points of a design depend only on the number of axes and points, and on a seed.
 
-use crate::trials::quantity::number;
 use itertools::Itertools;
 use model::{Axis, Comparison, Constraint, Experiment, Sampling};
 use rand_distr::{Distribution, StandardUniform, Uniform};
 use rand_xoshiro::Xoshiro256PlusPlus;
 use rand_xoshiro::rand_core::SeedableRng;
 use std::iter::zip;
+use trials::quantity::number;
 
 /// The maximum number of cells in a sweep.
 pub(crate) const MAX_CELLS: usize = 1_000_000;
@@ -28,7 +28,7 @@ pub fn is_condition(path: &str) -> bool {
 /// # Errors
 ///
 /// A message: too many cells, or a constraint with values that cannot be compared.
-pub(crate) fn points(experiment: &Experiment, seed: u64) -> Result<Vec<Vec<String>>, String> {
+pub fn points(experiment: &Experiment, seed: u64) -> Result<Vec<Vec<String>>, String> {
     let axes = &experiment.vary;
     let all = match experiment.sampling {
         Sampling::Grid => grid(axes)?,
@@ -68,7 +68,7 @@ fn placed(axes: &[Axis], places: &[Vec<f64>]) -> Vec<Vec<String>> {
 
 /// McKay, Beckman and Conover (1979): each axis is divided into as many parts as there are points, and each
 /// part has one point, at a random position.
-pub(crate) fn latin_hypercube(axes: usize, samples: u32, seed: u64) -> Vec<Vec<f64>> {
+pub fn latin_hypercube(axes: usize, samples: u32, seed: u64) -> Vec<Vec<f64>> {
     let mut random = Xoshiro256PlusPlus::seed_from_u64(seed);
     let n = samples as usize;
     let mut points = vec![vec![0.0; axes]; n];
@@ -88,7 +88,7 @@ pub(crate) fn latin_hypercube(axes: usize, samples: u32, seed: u64) -> Vec<Vec<f
 }
 
 /// Sobol's sequence with Owen's scrambling, so that every seed gives equally good points.
-fn sobol(axes: usize, samples: u32, seed: u64) -> Result<Vec<Vec<f64>>, String> {
+pub fn sobol(axes: usize, samples: u32, seed: u64) -> Result<Vec<Vec<f64>>, String> {
     let most = sobol_burley::NUM_DIMENSIONS as usize;
     if axes > most {
         return Err(format!("`sobol` takes at most {most} axes"));
@@ -132,76 +132,4 @@ pub(crate) fn holds(
         Comparison::Same => order.is_eq(),
         Comparison::Other => order.is_ne(),
     })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn experiment(text: &str) -> Experiment {
-        let text = format!("model: m.yaml\n{text}");
-        model::read_experiment(&text, "e.yaml").unwrap_or_else(|error| panic!("{error:?}"))
-    }
-
-    fn of(text: &str) -> Vec<String> {
-        let points = points(&experiment(text), 1).unwrap();
-        points.iter().map(|point| point.join(" ")).collect()
-    }
-
-    #[test]
-    fn a_grid_has_every_combination_and_its_last_axis_moves_fastest() {
-        let cells = of("vary: {a: [1, 2], b: {from: 10ms, to: 30ms, steps: 3}}");
-        assert_eq!(
-            cells,
-            ["1 10ms", "1 20ms", "1 30ms", "2 10ms", "2 20ms", "2 30ms"]
-        );
-    }
-
-    #[test]
-    fn a_zip_takes_the_first_of_each() {
-        assert_eq!(
-            of("vary: {a: [1, 2], b: [x, y]}\nsampling: zip"),
-            ["1 x", "2 y"]
-        );
-    }
-
-    #[test]
-    fn constraints_leave_cells_out() {
-        let cells = of("vary: {a: [500ms, 2s], b: [1s, 3s]}\nconstraints: ['a < b', 'b != 3s']");
-        assert_eq!(cells, ["500ms 1s"]);
-        let wrong = experiment("vary: {a: [x], b: [y]}\nconstraints: ['a < b']");
-        assert!(points(&wrong, 1).unwrap_err().contains("`x` and `y`"));
-    }
-
-    #[test]
-    fn each_part_of_a_latin_hypercube_holds_one_point() {
-        let points = latin_hypercube(3, 20, 7);
-        for axis in 0..3 {
-            let mut parts: Vec<usize> = points.iter().map(|p| (p[axis] * 20.0) as usize).collect();
-            parts.sort_unstable();
-            assert_eq!(parts, (0..20).collect::<Vec<_>>());
-        }
-        assert_ne!(points, latin_hypercube(3, 20, 8));
-    }
-
-    #[test]
-    fn sobol_points_fill_every_box_of_a_net() {
-        // A (0, 4, 2)-net: each elementary box of area 1/16 holds one of 16 points, in every shape.
-        let points = sobol(2, 16, 3).unwrap();
-        for (columns, rows) in [(16, 1), (8, 2), (4, 4), (2, 8), (1, 16)] {
-            let mut boxes: Vec<usize> = points
-                .iter()
-                .map(|p| (p[0] * columns as f64) as usize * rows + (p[1] * rows as f64) as usize)
-                .collect();
-            boxes.sort_unstable();
-            assert_eq!(boxes, (0..16).collect::<Vec<_>>(), "{columns} x {rows}");
-        }
-    }
-
-    #[test]
-    fn a_grid_too_large_is_refused() {
-        let axis = "{from: 1, to: 9, steps: 2000}";
-        let large = experiment(&format!("vary: {{a: {axis}, b: {axis}}}"));
-        assert!(points(&large, 1).unwrap_err().contains("1000000"));
-    }
 }

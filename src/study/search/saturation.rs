@@ -3,19 +3,19 @@
 //! They are taken from a run at a low load. In an M/M/1 queue every quantile of the latency is 20 times its lowest value
 //! at a utilization of 95 %, and more servers come closer still. A system with timeouts fails instead of getting so slow.
 
-use crate::StudyError;
-use crate::measure::figures::times::Statistic;
-use crate::measure::key::Figure;
-use crate::measure::objectives::objectives_of;
-use crate::measure::wanted::Wanted;
-use crate::trials::bench::Bench;
-use crate::trials::conditions::{Conditions, LoadLevel};
-use crate::trials::effort::Effort;
-use crate::trials::quantity::significant;
-use crate::trials::times::Times;
 use clock::Duration;
 use itertools::Itertools;
+use measure::figures::times::Statistic;
+use measure::key::Figure;
+use measure::objectives::objectives_of;
+use measure::wanted::Wanted;
 use model::{LatencyQuantile, Model, Set, Slo, WorkloadSlo};
+use record::error::StudyError;
+use trials::bench::Bench;
+use trials::conditions::{Conditions, LoadLevel};
+use trials::effort::Effort;
+use trials::quantity::significant;
+use trials::times::Times;
 
 /// The low load is the model's own, divided by this; the run is as many times longer.
 const CALM: f64 = 8.0;

@@ -2,8 +2,8 @@
 
 use super::shell::run_command;
 use super::sweep::{Outline, Program, Source, SweepRecord};
-use crate::record::RunRecord;
 use model::{Model, Set};
+use record::RunRecord;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::path::Path;

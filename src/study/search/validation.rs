@@ -1,7 +1,7 @@
 //! Compares figures of runs with theory or with a real server.
 
-use crate::measure::metrics::Unit;
-use crate::record::RunRecord;
+use measure::metrics::Unit;
+use record::RunRecord;
 use schemars::JsonSchema;
 use serde::Serialize;
 
@@ -75,50 +75,4 @@ pub fn median_error(comparisons: &[CheckedFigure]) -> Option<f64> {
     errors.sort_by(f64::total_cmp);
     let middle = errors.len().checked_sub(1)? / 2;
     Some((errors[middle] + errors[errors.len() / 2]) / 2.0)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn comparison(expected: f64, spread: f64, simulated: Option<f64>) -> CheckedFigure {
-        CheckedFigure {
-            known: KnownAnswer {
-                group: "server".into(),
-                what: "a figure".into(),
-                metric: "users.latency.mean".into(),
-                expected,
-                spread,
-                tolerance: 0.1,
-                source: "a test".into(),
-            },
-            simulated,
-            half: None,
-            unit: Unit::Milliseconds,
-        }
-    }
-
-    #[test]
-    fn a_figure_agrees_within_the_tolerance_or_the_spread() {
-        let agrees = [
-            (100.0, 0.0, 109.0),
-            (100.0, 30.0, 125.0),
-            (100.0, 0.0, 111.0),
-            (100.0, 5.0, 80.0),
-        ]
-        .map(|(expected, spread, simulated)| {
-            comparison(expected, spread, Some(simulated)).agrees()
-        });
-        assert_eq!(agrees, [true, true, false, false]);
-        assert!(!comparison(100.0, 0.0, None).agrees());
-    }
-
-    #[test]
-    fn the_median_error_has_no_sign() {
-        let all =
-            [90.0, 102.0, 104.0, 100.0].map(|simulated| comparison(100.0, 0.0, Some(simulated)));
-        let median = median_error(&all).expect("there are errors");
-        assert!((median - 0.03).abs() < 1e-9, "{median}");
-        assert_eq!(median_error(&[]), None);
-    }
 }

@@ -1,8 +1,9 @@
 //! `details.json`: the parts of a run that are not in `result.json`.
 
-use crate::record::limits::{Limit, Limits, WrittenEvent};
-use crate::record::profile::Profile;
-use crate::record::{Causes, Clues, InstanceSeries, RunRecord, Series, SlowSeries, Topology};
+use diagnosis::settings::written::named_limits;
+use record::limits::{Limit, Limits, WrittenEvent};
+use record::profile::Profile;
+use record::{Causes, Clues, InstanceSeries, RunRecord, Series, SlowSeries, Topology};
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -48,7 +49,7 @@ impl<'a> Details<'a> {
             causes: Cow::Borrowed(&record.causes),
             profiles: Cow::Borrowed(&record.clues.profiles),
             instances: Cow::Borrowed(&record.series.instances),
-            limits: Cow::Borrowed(record.limits()),
+            limits: Cow::Borrowed(named_limits(record)),
             events: Cow::Borrowed(&record.clues.limits.events),
             further_series: FurtherSeries {
                 slow: Cow::Borrowed(&record.series.slow),

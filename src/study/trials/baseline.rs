@@ -3,20 +3,20 @@
 //! Latency, capacity and cost can all be bought by failing or degrading requests. So where no SLO limits those shares, a
 //! search limits them itself.
 
-use crate::measure::key::{Figure, Kind, MetricKey};
-use crate::measure::objectives::{Objective, objectives_of};
-use crate::trials::quantity::significant;
-use crate::trials::variant::Variant;
+use crate::quantity::significant;
+use crate::variant::Variant;
 use itertools::Itertools;
+use measure::key::{Figure, Kind, MetricKey};
+use measure::objectives::{Objective, objectives_of};
 use model::{Loaded, Model};
 use stats::Summary;
 use std::collections::BTreeMap;
 
 /// A share without an SLO may get worse by this much. A few runs do not show it more exactly.
-pub(crate) const TOLERANCE: f64 = 0.01;
+pub const TOLERANCE: f64 = 0.01;
 
 /// A fix for a model without any SLO aims at this availability.
-pub(crate) const DEFAULT_AVAILABILITY: f64 = 0.999;
+pub const DEFAULT_AVAILABILITY: f64 = 0.999;
 /// For each request that no longer fails, so many may be degraded: a fallback also replaces responses that were only just in time.
 const DEGRADED_PER_FAILURE: f64 = 1.5;
 /// A measured share may be off by so many standard errors.
@@ -29,12 +29,12 @@ const MUCH_DEGRADED: f64 = 0.1;
 
 /// What a model's users get. Until it is measured, no request fails or is degraded.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Baseline {
+pub struct Baseline {
     workloads: BTreeMap<String, Shares>,
     /// The limits that do not follow from these shares, by their metrics.
     overrides: BTreeMap<String, Objective>,
     /// The share of the run that a short screen leaves out, in which nothing fails.
-    pub(crate) left_out: f64,
+    pub left_out: f64,
 }
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -86,7 +86,7 @@ impl Shares {
 }
 
 impl Baseline {
-    pub(crate) fn of(variant: &Variant<'_>) -> Self {
+    pub fn of(variant: &Variant<'_>) -> Self {
         let names = variant
             .model
             .workloads
@@ -101,7 +101,7 @@ impl Baseline {
     }
 
     /// The baseline of a search for fixes, which may degrade responses or shed a workload that matters less, and names that as its price.
-    pub(crate) fn for_fixes(today: &Variant<'_>) -> Self {
+    pub fn for_fixes(today: &Variant<'_>) -> Self {
         let (model, mut baseline) = (&today.model, Self::of(today));
         baseline.lift(model, |limit| !limit.is_least());
         let (objectives, publishers) = (objectives_of(model), model.publishers());
@@ -139,12 +139,12 @@ impl Baseline {
     }
 
     /// Replaces the limit of a share or of a harm.
-    pub(crate) fn set(&mut self, limit: Objective) {
+    pub fn set(&mut self, limit: Objective) {
         self.overrides.insert(limit.metric(), limit);
     }
 
     /// Lifts the limits of some shares.
-    pub(crate) fn lift(&mut self, model: &Model, is_free: impl Fn(&Objective) -> bool) {
+    pub fn lift(&mut self, model: &Model, is_free: impl Fn(&Objective) -> bool) {
         for workload in &model.workloads {
             let any = [(Figure::Availability, 0.0), (Figure::Degraded, 1.0)];
             let any = any.map(|(figure, target)| Objective::of(figure.of(workload), target));
@@ -177,12 +177,12 @@ impl Baseline {
     }
 
     /// The limits of a changed model beside its SLOs. Requests that no longer fail in its runs may be degraded instead.
-    pub(crate) fn limits(&self, changed: &Variant<'_>) -> Vec<Objective> {
+    pub fn limits(&self, changed: &Variant<'_>) -> Vec<Objective> {
         self.limits_of(&changed.model, |metric| changed.mean(metric))
     }
 
     /// The same for a model whose metrics have these means, as far as they are known.
-    pub(crate) fn limits_of(
+    pub fn limits_of(
         &self,
         model: &Model,
         mean: impl Fn(MetricKey<'_>) -> Option<f64>,
@@ -234,7 +234,7 @@ impl Baseline {
     }
 
     /// What users should know of the limits for this model.
-    pub(crate) fn notes(&self, model: &Model) -> Vec<String> {
+    pub fn notes(&self, model: &Model) -> Vec<String> {
         let floor = "in a workload without an availability SLO, at most 1 % of the requests may fail beyond those that fail at a low load; set your own limit with `slo.availability`";
         let mut workloads = model.workloads.iter().enumerate();
         let lax = workloads.find(|(id, workload)| {
@@ -252,15 +252,15 @@ impl Baseline {
 }
 
 /// The warnings that `check` has for a model. Advice must not add one.
-pub(crate) struct KnownWarnings(Vec<String>);
+pub struct KnownWarnings(Vec<String>);
 
 impl KnownWarnings {
-    pub(crate) fn of(today: &Loaded) -> Self {
+    pub fn of(today: &Loaded) -> Self {
         Self(model::lint(today).iter().map(place).collect())
     }
 
     /// The message of a warning that only the changed model has.
-    pub(crate) fn added_in(&self, changed: &Loaded) -> Option<String> {
+    pub fn added_in(&self, changed: &Loaded) -> Option<String> {
         let mut known = self.0.clone();
         let added = model::lint(changed).into_iter().find(|warning| {
             let same = known.iter().position(|own| *own == place(warning));
@@ -286,15 +286,15 @@ fn place(warning: &model::Diagnostic) -> String {
 }
 
 /// The damage of a model's faults that outlasts them, or spreads to other requests.
-pub(crate) struct Cascade {
+pub struct Cascade {
     /// That of the slowest workload or queue; `None` if one does not recover in every replication.
-    pub(crate) recovery_s: Option<f64>,
+    pub recovery_s: Option<f64>,
     collateral: Option<f64>,
 }
 
 impl Cascade {
     /// The variant must have the metrics of cascades.
-    pub(crate) fn of(variant: &Variant<'_>) -> Self {
+    pub fn of(variant: &Variant<'_>) -> Self {
         let shares = variant
             .metrics()
             .iter()
@@ -313,16 +313,16 @@ impl Cascade {
         }
     }
 
-    pub(crate) fn outlasts(&self) -> bool {
+    pub fn outlasts(&self) -> bool {
         self.recovery_s.is_none_or(|time| time > PROMPT_RECOVERY_S)
     }
 
-    pub(crate) fn exists(&self) -> bool {
+    pub fn exists(&self) -> bool {
         self.outlasts() || self.collateral > Some(TOLERANCE)
     }
 }
 
 /// A share in percent, with enough digits to tell it from all.
-pub(crate) fn percent(share: f64) -> f64 {
+pub fn percent(share: f64) -> f64 {
     significant(100.0 * share, if share > 0.99 { 3 } else { 2 })
 }

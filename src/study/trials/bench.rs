@@ -1,42 +1,42 @@
 //! The bench of all searches: it tests a choice under some [`Conditions`] with some [`Effort`], and counts the work.
 
-use crate::StudyError;
-use crate::measure::history::History;
-use crate::measure::objectives::{Judged, Judgement, Verdict};
-use crate::measure::wanted::Wanted;
-use crate::record::RunRecord;
-use crate::trials::baseline::Baseline;
-use crate::trials::conditions::Conditions;
-use crate::trials::effort::Effort;
-use crate::trials::memory_limit::check_memory;
-use crate::trials::outcome::Outcome;
-use crate::trials::progress::Progress;
-use crate::trials::run::{Options, run};
-use crate::trials::variant::{Reader, Variant, run_variants};
+use crate::baseline::Baseline;
+use crate::conditions::Conditions;
+use crate::effort::Effort;
+use crate::memory_limit::check_memory;
+use crate::outcome::Outcome;
+use crate::progress::Progress;
+use crate::run::{Options, run};
+use crate::variant::{Reader, Variant, run_variants};
+use measure::history::History;
+use measure::objectives::{Judged, Judgement, Verdict};
+use measure::wanted::Wanted;
 use model::{Loaded, Model, Set, Template};
+use record::RunRecord;
+use record::error::StudyError;
 use std::borrow::Cow;
 use std::sync::atomic::AtomicU64;
 use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, OnceLock};
 
 /// Reading a model and summing up a run take about as long as so many events.
-pub(crate) const OVERHEAD: u64 = 20_000;
+pub const OVERHEAD: u64 = 20_000;
 /// A run with a cap gets so many events more, so that a small one is never ended.
 const SPARE_EVENTS: u64 = 300_000;
 
 /// A model with the changes of a question. Its clones share their counts.
 #[derive(Clone)]
-pub(crate) struct Bench<'a, T = &'a Template> {
-    pub(crate) template: T,
-    pub(crate) sets: Vec<Set>,
+pub struct Bench<'a, T = &'a Template> {
+    pub template: T,
+    pub sets: Vec<Set>,
     /// Every verdict includes its limits.
-    pub(crate) baseline: Baseline,
+    pub baseline: Baseline,
     /// The probability of a wrong verdict at one look.
-    pub(crate) error: f64,
+    pub error: f64,
     /// The metrics of its outcomes.
     wanted: Wanted,
-    pub(crate) options: Options,
-    pub(crate) progress: &'a Progress,
+    pub options: Options,
+    pub progress: &'a Progress,
     /// The replications that were finished before it was made.
     before: u32,
     work: Arc<AtomicU64>,
@@ -44,17 +44,17 @@ pub(crate) struct Bench<'a, T = &'a Template> {
 }
 
 /// A bench without a model file, on which each choice is a finished model.
-pub(crate) type ModelBench<'a> = Bench<'a, ()>;
+pub type ModelBench<'a> = Bench<'a, ()>;
 
 impl<'a> ModelBench<'a> {
-    pub(crate) fn for_models(seed: Option<u64>, progress: &'a Progress) -> Self {
+    pub fn for_models(seed: Option<u64>, progress: &'a Progress) -> Self {
         Self::new((), &[], seed, progress)
     }
 }
 
 impl<'a> Bench<'a> {
     /// Tests the model with the changes of a `choice`. `None` if it is not valid with them, or too large.
-    pub(crate) fn test(
+    pub fn test(
         &self,
         choice: &[Set],
         conditions: &Conditions,
@@ -67,12 +67,12 @@ impl<'a> Bench<'a> {
     }
 
     /// This bench with further changes.
-    pub(crate) fn with(&self, changes: &[Set]) -> Self {
+    pub fn with(&self, changes: &[Set]) -> Self {
         self.of(self.template, &[&self.sets, changes].concat())
     }
 
     /// A bench with these counts and options for another model.
-    pub(crate) fn of(&self, template: &'a Template, sets: &[Set]) -> Self {
+    pub fn of(&self, template: &'a Template, sets: &[Set]) -> Self {
         Self {
             template,
             sets: sets.to_vec(),
@@ -81,7 +81,7 @@ impl<'a> Bench<'a> {
     }
 
     /// A bench with this baseline and these options, and with counts of its own.
-    pub(crate) fn without_file(&self) -> ModelBench<'a> {
+    pub fn without_file(&self) -> ModelBench<'a> {
         ModelBench {
             baseline: self.baseline.clone(),
             options: self.options,
@@ -90,24 +90,19 @@ impl<'a> Bench<'a> {
     }
 
     /// `None` if the model is not valid with these changes, or too large.
-    pub(crate) fn model(&self, changes: &[Set]) -> Option<Model> {
+    pub fn model(&self, changes: &[Set]) -> Option<Model> {
         let model = self.template.assuming(&[&self.sets, changes].concat());
         model.filter(|model| check_memory(model).is_ok())
     }
 
     /// The changed model with its sources.
-    pub(crate) fn loaded(&self, changes: &[Set]) -> Option<Loaded> {
+    pub fn loaded(&self, changes: &[Set]) -> Option<Loaded> {
         self.template.loaded(&[&self.sets, changes].concat()).ok()
     }
 }
 
 impl<'a, T: Clone> Bench<'a, T> {
-    pub(crate) fn new(
-        template: T,
-        sets: &[Set],
-        seed: Option<u64>,
-        progress: &'a Progress,
-    ) -> Self {
+    pub fn new(template: T, sets: &[Set], seed: Option<u64>, progress: &'a Progress) -> Self {
         Self {
             template,
             sets: sets.to_vec(),
@@ -123,7 +118,7 @@ impl<'a, T: Clone> Bench<'a, T> {
     }
 
     /// This bench with other metrics than those that find a bottleneck.
-    pub(crate) fn measuring(&self, wanted: Wanted) -> Self {
+    pub fn measuring(&self, wanted: Wanted) -> Self {
         Self {
             wanted,
             ..self.clone()
@@ -131,7 +126,7 @@ impl<'a, T: Clone> Bench<'a, T> {
     }
 
     /// This bench for runs that are ended after about so many events.
-    pub(crate) fn capped(&self, events: u64) -> Self {
+    pub fn capped(&self, events: u64) -> Self {
         let (mut bench, most) = (self.clone(), events.saturating_add(SPARE_EVENTS));
         bench.options.limits.events = most;
         bench.options.limits.steps_at_one_instant = most;
@@ -139,7 +134,7 @@ impl<'a, T: Clone> Bench<'a, T> {
     }
 
     /// This bench with a count of work of its own.
-    pub(crate) fn apart(&self) -> Self {
+    pub fn apart(&self) -> Self {
         Self {
             work: Arc::default(),
             ..self.clone()
@@ -147,7 +142,7 @@ impl<'a, T: Clone> Bench<'a, T> {
     }
 
     /// Tests a finished model, which has the scenario of its conditions already.
-    pub(crate) fn test_model(
+    pub fn test_model(
         &self,
         model: Model,
         conditions: &Conditions,
@@ -159,16 +154,12 @@ impl<'a, T: Clone> Bench<'a, T> {
     }
 
     /// Tests a model that has its faults, its load and its times already.
-    pub(crate) fn test_as_is(
-        &self,
-        model: Model,
-        effort: Effort,
-    ) -> Result<Outcome<'a>, StudyError> {
+    pub fn test_as_is(&self, model: Model, effort: Effort) -> Result<Outcome<'a>, StudyError> {
         self.test_model(model, &Conditions::default(), effort)
     }
 
     /// The same by so many replications, with what `read` finds in the windows of each.
-    pub(crate) fn test_reading<R: Send + Sync>(
+    pub fn test_reading<R: Send + Sync>(
         &self,
         model: Model,
         count: u32,
@@ -183,7 +174,7 @@ impl<'a, T: Clone> Bench<'a, T> {
     }
 
     /// The outcome of a finished model before any replication. It will get the random numbers of this effort.
-    pub(crate) fn prepare(
+    pub fn prepare(
         &self,
         model: Model,
         conditions: &Conditions,
@@ -200,7 +191,7 @@ impl<'a, T: Clone> Bench<'a, T> {
     }
 
     /// Gives each outcome at least so many replications in one parallel step, and judges it anew, even after a stop.
-    pub(crate) fn extend<'o, 'm: 'o>(
+    pub fn extend<'o, 'm: 'o>(
         &self,
         outcomes: impl IntoIterator<Item = &'o mut Outcome<'m>>,
         count: u32,
@@ -210,7 +201,7 @@ impl<'a, T: Clone> Bench<'a, T> {
     }
 
     /// The same with a number for each outcome. The caller may also `read` the windows of each replication.
-    pub(crate) fn extend_each(
+    pub fn extend_each(
         &self,
         mut open: Vec<(&mut Outcome<'_>, u32)>,
         read: Option<&Reader<'_>>,
@@ -233,11 +224,7 @@ impl<'a, T: Clone> Bench<'a, T> {
     }
 
     /// Doubles the replications up to the `most` while an SLO seems to be missed, even if another one has decided the verdict.
-    pub(crate) fn settle_misses(
-        &self,
-        outcome: &mut Outcome<'_>,
-        most: u32,
-    ) -> Result<(), StudyError> {
+    pub fn settle_misses(&self, outcome: &mut Outcome<'_>, most: u32) -> Result<(), StudyError> {
         let may_miss =
             |it: &Judged| !it.is_implied && it.margin < 0.0 && it.one.verdict == Verdict::Unclear;
         while outcome.replications() < most
@@ -251,7 +238,7 @@ impl<'a, T: Clone> Bench<'a, T> {
     }
 
     /// Adds replications until the verdict is clear, the effort is spent, or the search knows enough.
-    pub(crate) fn decide(
+    pub fn decide(
         &self,
         outcome: &mut Outcome<'_>,
         effort: Effort,
@@ -274,7 +261,7 @@ impl<'a, T: Clone> Bench<'a, T> {
     }
 
     /// Runs a model as `run` does, with the causes of failures; by default with its own number of replications.
-    pub(crate) fn record(
+    pub fn record(
         &self,
         model: &Model,
         replications: Option<u32>,
@@ -286,32 +273,32 @@ impl<'a, T: Clone> Bench<'a, T> {
         self.progress.go_on().map(|()| record)
     }
 
-    pub(crate) fn judge(&self, variant: &Variant<'_>) -> Judgement {
+    pub fn judge(&self, variant: &Variant<'_>) -> Judgement {
         variant.judge(&self.baseline.limits(variant), self.error)
     }
 
     /// Adds a replication that was run in another way.
-    pub(crate) fn count(&self, events: u64, violations: u64) {
+    pub fn count(&self, events: u64, violations: u64) {
         self.work.fetch_add(events + OVERHEAD, Relaxed);
         self.violations.fetch_add(violations, Relaxed);
     }
 
     /// In events, with the [`OVERHEAD`].
-    pub(crate) fn work(&self) -> u64 {
+    pub fn work(&self) -> u64 {
         self.work.load(Relaxed)
     }
 
     /// Allows a part of a search so many further events. The function tells how many of them are left.
-    pub(crate) fn allowance(&self, events: u64) -> impl Fn() -> u64 {
+    pub fn allowance(&self, events: u64) -> impl Fn() -> u64 {
         let limit = self.work().saturating_add(events);
         move || limit.saturating_sub(self.work())
     }
 
-    pub(crate) fn runs(&self) -> u32 {
+    pub fn runs(&self) -> u32 {
         self.progress.finished() - self.before
     }
 
-    pub(crate) fn violations(&self) -> u64 {
+    pub fn violations(&self) -> u64 {
         self.violations.load(Relaxed)
     }
 }

@@ -1,9 +1,9 @@
 //! The latest replications of runs, for a host that asks about the same models again and again.
 
-use crate::measure::observed::Pooled;
-use crate::measure::schedule::Schedule;
-use crate::trials::simulator::{Simulated, Simulator};
+use crate::simulator::{Simulated, Simulator};
 use cluster::Limits;
+use measure::observed::Pooled;
+use measure::schedule::Schedule;
 use model::Model;
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};

@@ -5,7 +5,7 @@ use model::{Document, Loaded, Set};
 use serde_json::Value as Json;
 
 /// Each innermost value that differs as `PATH: OLD → NEW`, in models that were read with these `sets`.
-pub(crate) fn changed_values<'a>(
+pub fn changed_values<'a>(
     models: [&Loaded; 2],
     sets: impl Iterator<Item = &'a Set>,
 ) -> Vec<String> {

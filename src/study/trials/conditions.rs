@@ -1,30 +1,30 @@
 //! What happens to a system in a test, as opposed to what its owner chooses: faults, load, a loss, and for how long.
 
-use crate::StudyError;
-use crate::trials::load::Load;
-use crate::trials::loss::Loss;
-use crate::trials::peak::at_peak;
-use crate::trials::times::Times;
+use crate::load::Load;
+use crate::loss::Loss;
+use crate::peak::at_peak;
+use crate::times::Times;
 use clock::{Duration, Instant};
 use model::{Model, Occurrence, RateSegment, Set, Source};
+use record::error::StudyError;
 
 /// A place is lost under load, and so not earlier than this.
 const MIN_TIME_BEFORE_LOSS: Duration = Duration::from_secs(5);
 
 /// The conditions of a test. The default is the model as it is written.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub(crate) struct Conditions {
+pub struct Conditions {
     /// The faults and other events, as changes of the model file. They come after those of a choice.
-    pub(crate) scenario: Vec<Set>,
-    pub(crate) load: LoadLevel,
-    pub(crate) loss: Option<Lost>,
+    pub scenario: Vec<Set>,
+    pub load: LoadLevel,
+    pub loss: Option<Lost>,
     /// Replaces the model's own warm-up and duration.
-    pub(crate) times: Option<Times>,
+    pub times: Option<Times>,
 }
 
 /// The load of a test.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub(crate) enum LoadLevel {
+pub enum LoadLevel {
     #[default]
     AsWritten,
     /// Each rate is held at its peak.
@@ -39,16 +39,16 @@ pub(crate) enum LoadLevel {
 
 /// Places that are down until the end of a test.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Lost {
-    pub(crate) places: Loss,
+pub struct Lost {
+    pub places: Loss,
     /// With a time, they are lost after the warm-up, the run is measured from so much later, and autoscalers do not help.
     /// Otherwise they are down from the start, and the warm-up lasts at least until callers have noticed that. The load waits for a rebalance.
-    pub(crate) reaction: Option<Duration>,
+    pub reaction: Option<Duration>,
 }
 
 impl Conditions {
     /// The model with these faults, or other changes of its world.
-    pub(crate) fn of(scenario: Vec<Set>) -> Self {
+    pub fn of(scenario: Vec<Set>) -> Self {
         Self {
             scenario,
             ..Self::default()
@@ -56,7 +56,7 @@ impl Conditions {
     }
 
     /// The model with some places down from the start, or with everything up.
-    pub(crate) fn without(loss: Option<&Loss>) -> Self {
+    pub fn without(loss: Option<&Loss>) -> Self {
         let reaction = None;
         Self {
             loss: loss.cloned().map(|places| Lost { places, reaction }),
@@ -65,12 +65,12 @@ impl Conditions {
     }
 
     /// These conditions under another load.
-    pub(crate) fn at(self, load: LoadLevel) -> Self {
+    pub fn at(self, load: LoadLevel) -> Self {
         Self { load, ..self }
     }
 
     /// These conditions in a run of another length.
-    pub(crate) fn lasting(self, times: Times) -> Self {
+    pub fn lasting(self, times: Times) -> Self {
         Self {
             times: Some(times),
             ..self
@@ -78,13 +78,13 @@ impl Conditions {
     }
 
     /// The scenario and the times as changes of the model file, with which a user can repeat a run.
-    pub(crate) fn sets(&self) -> Vec<Set> {
+    pub fn sets(&self) -> Vec<Set> {
         let times = self.times.into_iter().flat_map(Times::sets);
         self.scenario.iter().cloned().chain(times).collect()
     }
 
     /// Applies the load, the times and the loss to a model that has the scenario.
-    pub(crate) fn apply(&self, mut model: Model) -> Result<Model, StudyError> {
+    pub fn apply(&self, mut model: Model) -> Result<Model, StudyError> {
         let sources = model
             .workloads
             .iter_mut()

@@ -1,6 +1,6 @@
 //! The one test of whether two settings differ. It takes pairs of replications, which have the same random numbers.
 
-use crate::record::Estimate;
+use record::Estimate;
 use stats::Paired;
 
 /// Equivalence takes two one-sided tests at 5 % each, which is an interval at this level (D. J. Schuirmann, 1987).
@@ -8,7 +8,7 @@ const EQUIVALENCE_CONFIDENCE: f64 = 0.9;
 
 /// How the second of two settings does in a value of which less is better. An estimate is the second minus the first.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(crate) enum Difference {
+pub enum Difference {
     Better(Estimate),
     Worse(Estimate),
     /// The runs show that any difference is within the tolerance.
@@ -19,7 +19,7 @@ pub(crate) enum Difference {
 
 impl Difference {
     /// Chance alone gives `Better` or `Worse` with at most the probability `error`.
-    pub(crate) fn of(pairs: &Paired, tolerance: f64, error: f64) -> Self {
+    pub fn of(pairs: &Paired, tolerance: f64, error: f64) -> Self {
         let half_width = |confidence| pairs.difference().half_width(confidence);
         let Some((mean, noise)) = pairs.difference().mean().zip(half_width(1.0 - error)) else {
             return Self::Unknown;
@@ -51,7 +51,7 @@ impl Difference {
     }
 
     /// Whether [`Self::of`] is `Better`. It needs no interval, which would take long for the many pairs of a sweep.
-    pub(crate) fn is_better(pairs: &Paired, tolerance: f64, error: f64) -> bool {
+    pub fn is_better(pairs: &Paired, tolerance: f64, error: f64) -> bool {
         pairs
             .difference()
             .mean()
@@ -61,39 +61,8 @@ impl Difference {
 }
 
 /// The replications in which both settings have a value.
-pub(crate) fn paired(first: &[Option<f64>], second: &[Option<f64>]) -> Paired {
+pub fn paired(first: &[Option<f64>], second: &[Option<f64>]) -> Paired {
     let both = first.iter().zip(second);
     both.filter_map(|(first, second)| first.zip(*second))
         .collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// The differences -1, -2 and -3 have a standard error of 0.577. Student's factors for them are 2.920 at 90 %, and
-    /// 4.303 at 95 %. So the intervals are -2 ± 1.686 and -2 ± 2.484, however much the replications differ.
-    #[test]
-    fn a_difference_and_its_absence_both_need_evidence() {
-        let pairs = Paired::from_iter([(10.0, 9.0), (50.0, 48.0), (90.0, 87.0)]);
-        let Difference::Better(estimate) = Difference::of(&pairs, 1.0, 0.1) else {
-            panic!("the interval excludes 0");
-        };
-        assert!((estimate.low.unwrap() + 3.686).abs() < 1e-3);
-        assert!(Difference::is_better(&pairs, 1.0, 0.1));
-        for (tolerance, error, expected) in [
-            (1.0, 0.05, Difference::Unknown),
-            (3.68, 0.1, Difference::Unknown),
-            (3.69, 0.1, Difference::Same),
-        ] {
-            assert_eq!(Difference::of(&pairs, tolerance, error), expected);
-            assert!(!Difference::is_better(&pairs, tolerance, error));
-        }
-    }
-
-    #[test]
-    fn one_pair_shows_nothing() {
-        let pairs = paired(&[Some(1.0), None], &[Some(1.0), Some(9.0)]);
-        assert_eq!(Difference::of(&pairs, 1.0, 0.05), Difference::Unknown);
-    }
 }

@@ -3,12 +3,12 @@
 //! Work runs on the current rayon pool. It begins in its order and its results are in that order, so they do not depend
 //! on the number of threads, and a stop leaves the first ones.
 
-use crate::StudyError;
-use crate::measure::observed::Pooled;
-use crate::trials::progress::Progress;
-use crate::trials::simulator::{Simulated, Simulator};
+use crate::progress::Progress;
+use crate::simulator::{Simulated, Simulator};
 use itertools::Itertools;
+use measure::observed::Pooled;
 use rayon::prelude::*;
+use record::error::StudyError;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
@@ -70,7 +70,7 @@ pub(crate) fn batch_size() -> u32 {
 }
 
 /// The points that a cache does not have, each once and in their order.
-pub(crate) fn missing<K: Ord + Clone, V>(cache: &BTreeMap<K, V>, points: &[K]) -> Vec<K> {
+pub fn missing<K: Ord + Clone, V>(cache: &BTreeMap<K, V>, points: &[K]) -> Vec<K> {
     let mut seen = BTreeSet::new();
     let new = points.iter().filter(|point| !cache.contains_key(point));
     new.filter(|point| seen.insert(*point)).cloned().collect()
@@ -80,7 +80,7 @@ pub(crate) fn missing<K: Ord + Clone, V>(cache: &BTreeMap<K, V>, points: &[K]) -
 ///
 /// # Errors
 /// The first of `measure`, or else [`StudyError::Stopped`]. The cache then has all that was finished.
-pub(crate) fn fill<K: Ord + Clone + Sync, V: Send>(
+pub fn fill<K: Ord + Clone + Sync, V: Send>(
     cache: &mut BTreeMap<K, V>,
     points: &[K],
     progress: &Progress,
@@ -103,10 +103,7 @@ pub(crate) fn fill<K: Ord + Clone + Sync, V: Send>(
 }
 
 /// Does the work for each item; for a single one on this thread. The runs of a search must be in a [`Progress::step`].
-pub(crate) fn each<'i, I: Sync, T: Send>(
-    items: &'i [I],
-    work: impl Fn(&'i I) -> T + Sync,
-) -> Vec<T> {
+pub fn each<'i, I: Sync, T: Send>(items: &'i [I], work: impl Fn(&'i I) -> T + Sync) -> Vec<T> {
     collect_in_parallel(items.len(), &|at| work(&items[at]))
 }
 
@@ -133,26 +130,4 @@ fn on_threads(items: usize, worker: &(dyn Fn() + Sync)) {
     let threads = rayon::current_num_threads().min(items);
     let threads = (0..threads).into_par_iter().with_max_len(1);
     threads.for_each(|_| worker());
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_point_is_measured_once_and_an_error_outranks_a_stop() {
-        let (mut cache, calls) = (BTreeMap::from([(1, 0)]), AtomicUsize::new(0));
-        let measure = |point: &u32| {
-            calls.fetch_add(1, Relaxed);
-            match point {
-                3 => Err(StudyError::Stopped),
-                4 => Err(StudyError::NoObjective),
-                _ => Ok(10 * point),
-            }
-        };
-        let result = fill(&mut cache, &[1, 2, 3, 2, 4, 5], &Progress::new(), measure);
-        assert!(matches!(result, Err(StudyError::NoObjective)));
-        assert_eq!(cache, BTreeMap::from([(1, 0), (2, 20), (5, 50)]));
-        assert_eq!(calls.into_inner(), 4);
-    }
 }

@@ -4,7 +4,7 @@ use model::{Model, Set};
 use std::collections::BTreeMap;
 
 /// The duration, load, SLOs and faults, which must be equal for a fair ranking.
-pub(crate) fn conditions(model: &Model) -> impl PartialEq {
+pub fn conditions(model: &Model) -> impl PartialEq {
     let workloads = model.workloads.iter().enumerate().map(|(id, workload)| {
         (
             &workload.name,

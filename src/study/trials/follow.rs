@@ -1,31 +1,31 @@
 //! Follows replications over time, for searches that ask how an incident goes and need no verdict.
 
-use crate::StudyError;
-use crate::measure::history::History;
-use crate::measure::schedule::Schedule;
-use crate::trials::bench::Bench;
-use crate::trials::conditions::Conditions;
-use crate::trials::effort::Effort;
-use crate::trials::evaluate::evaluate;
-use crate::trials::pilot::fixed_warmup;
-use crate::trials::simulator::{IsOver, Simulator};
+use crate::bench::Bench;
+use crate::conditions::Conditions;
+use crate::effort::Effort;
+use crate::evaluate::evaluate;
+use crate::pilot::fixed_warmup;
+use crate::simulator::{IsOver, Simulator};
 use clock::Duration;
 use cluster::EndReason;
+use measure::history::History;
+use measure::schedule::Schedule;
 use model::Model;
+use record::error::StudyError;
 
 /// How a replication is followed. The default has the windows of `run` for requests and messages, up to the end.
 #[derive(Clone, Copy, Default)]
-pub(crate) struct Following<'a> {
+pub struct Following<'a> {
     /// Another length of the windows.
-    pub(crate) window: Option<Duration>,
+    pub window: Option<Duration>,
     /// Whether services have windows, too.
-    pub(crate) has_resources: bool,
-    pub(crate) is_over: Option<&'a IsOver<'a>>,
+    pub has_resources: bool,
+    pub is_over: Option<&'a IsOver<'a>>,
 }
 
 impl<T: Clone + Sync> Bench<'_, T> {
     /// What `read` finds in each of the least replications of an effort. The model has the scenario of its conditions.
-    pub(crate) fn follow<R: Send>(
+    pub fn follow<R: Send>(
         &self,
         model: Model,
         conditions: &Conditions,

@@ -20,7 +20,7 @@ pub struct Knob {
     /// Further places of the same value.
     aliases: Vec<String>,
     /// The values that it can have, if it has no range; each takes an equal part of the positions.
-    pub(crate) choices: Vec<String>,
+    pub choices: Vec<String>,
 }
 
 impl Knob {
@@ -79,13 +79,13 @@ impl Knob {
     }
 
     /// The position of each choice.
-    pub(crate) fn positions(&self) -> impl Iterator<Item = f64> + use<> {
+    pub fn positions(&self) -> impl Iterator<Item = f64> + use<> {
         let count = self.choices.len();
         (0..count).map(move |at| (at as f64 + 0.5) / count as f64)
     }
 
     /// The positions that a search tries next: a step to either side, or all choices.
-    pub(crate) fn around(&self, at: f64, step: f64) -> Vec<f64> {
+    pub fn around(&self, at: f64, step: f64) -> Vec<f64> {
         if !self.choices.is_empty() {
             return self.positions().collect();
         }
@@ -95,7 +95,7 @@ impl Knob {
 
     /// The value at a position in the range: 0 is the lowest, 1 the highest. The steps are equal factors, unless the
     /// range begins at 0.
-    pub(crate) fn text(&self, at: f64) -> String {
+    pub fn text(&self, at: f64) -> String {
         let at = at.clamp(0.0, 1.0);
         if let Some(last) = self.choices.len().checked_sub(1) {
             return self.choices[((at * self.choices.len() as f64) as usize).min(last)].clone();
@@ -118,7 +118,7 @@ impl Knob {
     }
 
     /// The next position in a direction with another value, at least `step` away; `None` at the end of the range.
-    fn next(&self, at: f64, step: f64) -> Option<f64> {
+    pub fn next(&self, at: f64, step: f64) -> Option<f64> {
         let here = self.text(at);
         let mut next = at;
         // Whole numbers may need several steps.
@@ -143,45 +143,5 @@ impl FromStr for Knob {
         });
         let (path, low, high) = parts.filter(|(path, ..)| !path.is_empty()).ok_or(FORM)?;
         Self::new(path, low, high)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn knob(range: &str) -> Knob {
-        format!("a.b={range}").parse().unwrap()
-    }
-
-    #[test]
-    fn values_are_written_as_in_models() {
-        let middle = |range| knob(range).text(0.5);
-        assert_eq!(middle("1..64"), "8");
-        assert_eq!(middle("100us..10ms"), "1ms");
-        assert_eq!(middle("10s..2m40s"), "40s");
-        assert_eq!(middle("0s..1s"), "500ms");
-        assert_eq!(middle("10/s..1000/s"), "100/s");
-        assert_eq!(middle("1%..100%"), "0.1");
-        assert_eq!(middle("0.5..8"), "2");
-    }
-
-    #[test]
-    fn the_next_value_is_another_one() {
-        let pool = knob("1..64");
-        let next = |at, step| pool.next(at, step).map(|at| pool.text(at));
-        // 8 becomes 9 at 0.528.
-        assert_eq!(next(0.5, 0.01).unwrap(), "9");
-        assert_eq!(next(0.5, -0.01).unwrap(), "7");
-        assert_eq!(next(1.0, 0.01), None);
-    }
-
-    #[test]
-    fn wrong_ranges_are_refused() {
-        for text in [
-            "a=1", "a", "=1..2", "a=2..1", "a=1..1", "a=1s..2", "a=x..y", "a=-1..2",
-        ] {
-            assert!(text.parse::<Knob>().is_err(), "{text}");
-        }
     }
 }

@@ -1,16 +1,16 @@
 //! Tests by longer runs what holds in short ones, which miss slow growth, rare spells and collapses.
 
-use crate::StudyError;
-use crate::measure::metrics::Unit;
-use crate::measure::objectives::{Judgement, NOT_STEADY};
-use crate::measure::wanted::Wanted;
-use crate::trials::bench::Bench;
-use crate::trials::conditions::Conditions;
-use crate::trials::effort::Effort;
-use crate::trials::outcome::Outcome;
-use crate::trials::times::Times;
+use crate::bench::Bench;
+use crate::conditions::Conditions;
+use crate::effort::Effort;
+use crate::outcome::Outcome;
+use crate::times::Times;
 use clock::Instant;
+use measure::metrics::Unit;
+use measure::objectives::{Judgement, NOT_STEADY};
+use measure::wanted::Wanted;
 use model::{EventId, FaultKind, Model, Source, timeline};
+use record::error::StudyError;
 
 /// Longer runs have random numbers of their own.
 const LONGER: Effort = Effort::exactly(4).numbered_from(1 << 30);
@@ -27,7 +27,7 @@ const NEGLIGIBLE: f64 = 0.05;
 
 impl<'a> Bench<'a> {
     /// The outcome of longer runs, if they tell more. They get a `share` of their usual events.
-    pub(crate) fn test_longer(
+    pub fn test_longer(
         &self,
         outcome: &Outcome<'_>,
         share: f64,
@@ -81,7 +81,7 @@ impl<'a> Bench<'a> {
 }
 
 /// Whether a `share` of the usual events pays for longer runs.
-pub(crate) fn is_cheap_to_lengthen(outcome: &Outcome<'_>, share: f64) -> bool {
+pub fn is_cheap_to_lengthen(outcome: &Outcome<'_>, share: f64) -> bool {
     TIMES.0 * f64::from(LONGER.least.min) * outcome.events_per_run() as f64 <= share * EVENTS.1
 }
 

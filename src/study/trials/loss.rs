@@ -2,11 +2,11 @@
 //!
 //! A loss is a crash that never ends, so callers detect it in the way that the model describes.
 
-use crate::StudyError;
-use crate::record::keywords::keywords;
 use clock::Instant;
 use itertools::Itertools;
 use model::{CrashMode, Fault, FaultKind, Model, Occurrence, Place, Placement};
+use record::error::StudyError;
+use record::keywords;
 use std::fmt;
 use std::str::FromStr;
 
@@ -19,7 +19,7 @@ pub struct Loss {
 
 keywords! {
     /// The kind of a lost place.
-    pub(crate) enum PlaceKind {
+    PlaceKind {
         Instance = "instance",
         Node = "node",
         Zone = "zone",
@@ -63,19 +63,19 @@ impl PlaceKind {
 
 impl Loss {
     /// The loss of one place; `kind` is `instance`, `node`, `zone` or `service`.
-    pub(crate) fn of(kind: &str, name: String) -> Self {
+    pub fn of(kind: &str, name: String) -> Self {
         let parts = Vec::from_iter(kind.parse().ok().zip(Some(name)));
         Self { parts }
     }
 
     /// All of these at the same time.
-    pub(crate) fn together(all: &[Self]) -> Self {
+    pub fn together(all: &[Self]) -> Self {
         let parts = all.iter().flat_map(|it| it.parts.clone()).collect();
         Self { parts }
     }
 
     /// Every other place, and the rest; `None` for a single one.
-    pub(crate) fn halves(&self) -> Option<[Self; 2]> {
+    pub fn halves(&self) -> Option<[Self; 2]> {
         let half = |first| Self {
             parts: self.parts.iter().skip(first).step_by(2).cloned().collect(),
         };
@@ -86,7 +86,7 @@ impl Loss {
     ///
     /// # Errors
     /// [`StudyError::NoSuch`] for a place that the model does not have.
-    pub(crate) fn places(&self, model: &Model) -> Result<Vec<Place>, StudyError> {
+    pub fn places(&self, model: &Model) -> Result<Vec<Place>, StudyError> {
         let mut by_kind = std::collections::BTreeMap::new();
         let place = |(kind, name): &(PlaceKind, String)| {
             let places = by_kind
@@ -110,7 +110,7 @@ impl Loss {
     }
 
     /// The model with this loss from a later time on.
-    pub(crate) fn at(&self, model: &Model, at: Instant) -> Result<Model, StudyError> {
+    pub fn at(&self, model: &Model, at: Instant) -> Result<Model, StudyError> {
         let mut left = model.clone();
         for place in self.places(model)? {
             // Added after the model's own faults, which keep their numbers and therefore their draws.
@@ -149,45 +149,5 @@ impl fmt::Display for Loss {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let part = |(kind, name): &(PlaceKind, String)| format!("{}:{name}", kind.name());
         f.write_str(&self.parts.iter().map(part).join(","))
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::testing;
-
-    #[test]
-    fn losses_are_read_and_written() {
-        for text in ["node:a-1", "zone:a", "instance:pay-2,service:mail"] {
-            assert_eq!(text.parse::<Loss>().unwrap().to_string(), text);
-        }
-        for wrong in ["", "a-1", "node:", "disk:a", "node:a-1,,"] {
-            let error = wrong.parse::<Loss>().unwrap_err();
-            assert!(error.contains("zone:NAME"), "{error}");
-        }
-    }
-
-    #[test]
-    fn a_loss_is_a_crash_of_an_existing_place() {
-        let model = testing::model(
-            "zones: {a: {nodes: 2}, b: {nodes: 1}}\n\
-             services: {pay: {instances: 3, endpoints: {e: []}}}\n\
-             workloads: {users: {target: pay.e, arrivals: {poisson: {rate: 1/s}}}}\n",
-        );
-        let places = |text: &str| -> Result<Vec<Place>, StudyError> {
-            let left = text.parse::<Loss>().unwrap().from(&model)?;
-            let place = |fault: &Fault| match fault.kind {
-                FaultKind::Crash { place, .. } => place,
-                _ => panic!("{fault:?}"),
-            };
-            Ok(left.faults.iter().map(place).collect())
-        };
-        assert_eq!(places("node:a-2").unwrap(), [Place::Node(0, 1)]);
-        let two = places("zone:b,instance:pay-3").unwrap();
-        assert_eq!(two, [Place::Zone(1), Place::Instance(0, 2)]);
-        assert_eq!(places("service:pay").unwrap(), [Place::Service(0)]);
-        let error = places("node:a-3").unwrap_err().to_string();
-        assert!(error.contains("`a-1`, `a-2`, `b-1`"), "{error}");
     }
 }

@@ -5,12 +5,12 @@
 //! share, and can then use everything that its limits allow. Waiting changes nothing in a world, so results do
 //! not depend on threads or timing. A world that is large from its start waits before it is built.
 
-use crate::StudyError;
-use crate::measure::topology::topology;
-use crate::record::{LinkKind, NodeKind};
 use cluster::{Limits, World};
+use measure::topology::topology;
 use model::{Discovery, Model, Service};
 use policy::config::BalancerConfig;
+use record::error::StudyError;
+use record::{LinkKind, NodeKind};
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Arc, Condvar, Mutex, PoisonError};
 

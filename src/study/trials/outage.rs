@@ -1,15 +1,15 @@
 //! Tests whether a system recovers after a person has acted on an outage.
 
-use crate::StudyError;
-use crate::measure::cascade::windows_before;
-use crate::measure::history::{History, all_recovered};
-use crate::trials::bench::Bench;
-use crate::trials::conditions::Conditions;
-use crate::trials::effort::Effort;
-use crate::trials::follow::Following;
-use crate::trials::times::Times;
+use crate::bench::Bench;
+use crate::conditions::Conditions;
+use crate::effort::Effort;
+use crate::follow::Following;
+use crate::times::Times;
 use clock::{Duration, Instant};
+use measure::cascade::windows_before;
+use measure::history::{History, all_recovered};
 use model::Set;
+use record::error::StudyError;
 
 /// An action comes after the first share of an outage. One that has to be taken back lasts until the second.
 const ACTION: (f64, f64) = (0.1, 0.6);
@@ -17,27 +17,27 @@ const ACTION: (f64, f64) = (0.1, 0.6);
 const MEASURED: (f64, f64) = (0.8, 1.3);
 
 /// An outage that lasts to the end of a run.
-pub(crate) struct Outage {
+pub struct Outage {
     /// When its harm begins.
-    pub(crate) onset_s: f64,
+    pub onset_s: f64,
     /// The same, or the last fault if that is later.
-    pub(crate) start_s: f64,
-    pub(crate) end_s: f64,
+    pub start_s: f64,
+    pub end_s: f64,
 }
 
 impl Outage {
     /// When an action is taken, and when it is taken back.
-    pub(crate) fn action(&self) -> (Duration, Duration) {
+    pub fn action(&self) -> (Duration, Duration) {
         (self.after(ACTION.0), self.after(ACTION.1))
     }
 
-    pub(crate) fn conditions(&self) -> Conditions {
+    pub fn conditions(&self) -> Conditions {
         Conditions::default().lasting(Times::given(self.after(MEASURED.0), self.after(MEASURED.1)))
     }
 
     /// The longest time from an action until all workloads and queues have recovered. `None` if one of them does not in
     /// some replication, or if the action is not valid.
-    pub(crate) fn recovery(
+    pub fn recovery(
         &self,
         bench: &Bench<'_>,
         action: &[Set],

@@ -1,20 +1,20 @@
 //! A load profile at its peak and autoscalers at their maximum, as `capacity`, `size` and `review` test a model.
 
-use crate::StudyError;
-use crate::measure::key::{Figure, Kind};
-use crate::measure::objectives::objectives_of;
-use crate::measure::wanted::Wanted;
-use crate::trials::baseline::Baseline;
-use crate::trials::bench::Bench;
-use crate::trials::conditions::{Conditions, LoadLevel};
-use crate::trials::effort::Effort;
-use crate::trials::load::Load;
-use crate::trials::pilot::fixed_warmup;
-use crate::trials::times::Times;
-use crate::trials::variant::Variant;
+use crate::baseline::Baseline;
+use crate::bench::Bench;
+use crate::conditions::{Conditions, LoadLevel};
+use crate::effort::Effort;
+use crate::load::Load;
+use crate::pilot::fixed_warmup;
+use crate::times::Times;
+use crate::variant::Variant;
 use clock::{Duration, Instant};
 use itertools::Itertools;
+use measure::key::{Figure, Kind};
+use measure::objectives::objectives_of;
+use measure::wanted::Wanted;
 use model::{EventId, Model, RateProfile, RateSegment, Set, Source, Workload, timeline};
+use record::error::StudyError;
 
 /// A peak is held for the requests of the model's own run, but for no more events, and for no less time than this.
 const MAX_EVENTS_AT_PEAK: f64 = 7e5;
@@ -27,7 +27,7 @@ const MAX_LOWERINGS: u32 = 3;
 impl Conditions {
     /// The peak of a model, if that is `held` for some time. A model whose autoscalers can act keeps its profile, which
     /// shows whether they keep up.
-    pub(crate) fn peak(model: &Model, held: Option<Duration>) -> Option<Self> {
+    pub fn peak(model: &Model, held: Option<Duration>) -> Option<Self> {
         let held = held.filter(|_| scaling(model).next().is_none() && at_peak(model).is_some())?;
         Some(
             Self::default()
@@ -37,14 +37,14 @@ impl Conditions {
     }
 
     /// The peak, or else the whole run with a fixed warm-up, so that all choices are measured over the same time.
-    pub(crate) fn peak_or_whole(model: &Model, held: Option<Duration>) -> Self {
+    pub fn peak_or_whole(model: &Model, held: Option<Duration>) -> Self {
         Self::peak(model, held).unwrap_or_else(|| Self::default().lasting(Times::of(model)))
     }
 }
 
 impl Variant<'_> {
     /// One replication at the peak of its load; `None` if that is steady.
-    pub(crate) fn at_peak(&self) -> Result<Option<Self>, StudyError> {
+    pub fn at_peak(&self) -> Result<Option<Self>, StudyError> {
         at_peak(&self.model)
             .map(|model| self.rerun(model))
             .transpose()
@@ -56,7 +56,7 @@ impl<T: Clone> Bench<'_, T> {
     /// question `may_hold` it and it stands for the whole run.
     ///
     /// Requests that are shed today are no part of the baseline: a system does not carry a load that it rejects.
-    pub(crate) fn measure_baseline(
+    pub fn measure_baseline(
         &mut self,
         model: &Model,
         today: &Model,
@@ -108,7 +108,7 @@ impl<T: Clone> Bench<'_, T> {
 }
 
 /// The names of the services whose autoscalers have a choice.
-pub(crate) fn scaling(model: &Model) -> impl Iterator<Item = &String> {
+pub fn scaling(model: &Model) -> impl Iterator<Item = &String> {
     model.services.iter().filter_map(|service| {
         let scale = service.autoscale.as_ref()?;
         (scale.min < scale.max).then_some(&service.name)
@@ -116,7 +116,7 @@ pub(crate) fn scaling(model: &Model) -> impl Iterator<Item = &String> {
 }
 
 /// The model with each autoscaler at its maximum, or as close to that as the nodes have room for.
-pub(crate) fn scaled_out(mut model: Model) -> Model {
+pub fn scaled_out(mut model: Model) -> Model {
     let most = Vec::from_iter(model.services.iter().map(|service| service.max_replicas()));
     let fitting = with_room(&model, most.clone());
     let revised = model
@@ -136,7 +136,7 @@ pub(crate) fn scaled_out(mut model: Model) -> Model {
 
 /// By service: as many of the `wanted` instances as find room. If a run started with more, they would take the places of
 /// other instances, or crowd those into one zone, which an autoscaler never does.
-pub(crate) fn with_room(model: &Model, wanted: Vec<u32>) -> Vec<u32> {
+pub fn with_room(model: &Model, wanted: Vec<u32>) -> Vec<u32> {
     let mut scales = model.services.iter().flat_map(|service| &service.autoscale);
     if !model.has_limited_nodes() || scales.any(|scale| scale.nodes.is_some()) {
         return wanted;
@@ -184,7 +184,7 @@ pub(crate) fn with_room(model: &Model, wanted: Vec<u32>) -> Vec<u32> {
 }
 
 /// The model with each rate at its peak; `None` if none changes after the warm-up.
-pub(crate) fn at_peak(model: &Model) -> Option<Model> {
+pub fn at_peak(model: &Model) -> Option<Model> {
     let (measured_from, mut held) = (Instant::ZERO + fixed_warmup(model), None);
     for (id, workload) in model.workloads.iter().enumerate() {
         if let Source::Poisson(profile) | Source::Deterministic(profile) = &workload.source
@@ -203,7 +203,7 @@ pub(crate) fn at_peak(model: &Model) -> Option<Model> {
 }
 
 /// The change that holds a workload at one rate, which is written as in a model.
-pub(crate) fn steady_arrivals(workload: &Workload, rate: &str) -> Set {
+pub fn steady_arrivals(workload: &Workload, rate: &str) -> Set {
     let process = match workload.source {
         Source::Deterministic(_) => "deterministic",
         _ => "poisson",
@@ -220,23 +220,4 @@ fn only_load_varies(model: &Model) -> bool {
         .all(|event| matches!(event.id, EventId::RateChange(_)))
         && !sources.any(|source| matches!(source, Source::Times(_)))
         && at_peak(model).is_some()
-}
-
-#[cfg(test)]
-mod tests {
-    /// Zone `a` has room for two instances. If a run started with two of `web` there, both of `db` would be in `b`.
-    #[test]
-    fn scaling_out_does_not_crowd_another_service_into_one_zone() {
-        let instances = |cores: u32| {
-            let model = crate::testing::model(&format!("
-zones: {{a: {{nodes: 1, cores: {cores}}}, b: {{nodes: 1, cores: 4}}}}
-services:
-  web: {{instances: 2, requests: {{cpu: 1}}, autoscale: {{min: 2, max: 3, metrics: []}}, endpoints: {{e: [call: db.e]}}}}
-  db: {{instances: 2, requests: {{cpu: 1}}, endpoints: {{e: []}}}}
-workloads: {{u: {{target: web.e, batch: {{size: 1}}}}}}
-"));
-            super::scaled_out(model).services[0].instances
-        };
-        assert_eq!([2, 3].map(instances), [2, 3]);
-    }
 }

@@ -1,12 +1,12 @@
 //! How long a run with a fault needs to warm up, to react, to be judged, and to recover.
 
-use crate::StudyError;
-use crate::trials::conditions::Lost;
-use crate::trials::loss::Loss;
-use crate::trials::scales::{JOBS_PER_RUN, Scales, Timers, rebalance};
-use crate::trials::times::{SHORT_RUN_REQUESTS, Times};
+use crate::conditions::Lost;
+use crate::loss::Loss;
+use crate::scales::{JOBS_PER_RUN, Scales, Timers, rebalance};
+use crate::times::{SHORT_RUN_REQUESTS, Times};
 use clock::Duration;
 use model::Model;
+use record::error::StudyError;
 
 /// The measured part has enough requests for this many to fail within the objective, within these bounds.
 const ALLOWED_FAILURES: f64 = 3.0;
@@ -41,22 +41,22 @@ const DRAINING: f64 = 2.0;
 
 /// The times of a run with a fault, in whole seconds from its start.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Phases {
+pub struct Phases {
     /// Faults begin.
-    pub(crate) onset: Duration,
+    pub onset: Duration,
     /// The measured part begins.
-    pub(crate) settled: Duration,
+    pub settled: Duration,
     /// It ends.
-    pub(crate) end: Duration,
+    pub end: Duration,
     /// How long after that instances may still be starting.
-    pub(crate) starting: Duration,
+    pub starting: Duration,
     /// How long after that recovery is awaited.
-    pub(crate) awaited: Duration,
+    pub awaited: Duration,
 }
 
 impl Scales {
     /// The phases of a run that waits for these timers, and for timeouts if an instance `is_silent`.
-    pub(crate) fn phases(&self, timers: Timers, is_silent: bool) -> Phases {
+    pub fn phases(&self, timers: Timers, is_silent: bool) -> Phases {
         // Heavy loads settle in fewer seconds, which cost more.
         let settling = (REQUESTS.1 / self.rate).clamp(2.0, 5.0).max(self.job);
         let learning = (LEARNING.0 / self.rate).min(LEARNING.1);
@@ -86,7 +86,7 @@ impl Scales {
 
     /// Phases with as much time to react as a `whole` run, and far less before and after that. `None` if they would save
     /// little, or say little of this model.
-    pub(crate) fn glance(&self, whole: Phases) -> Option<Phases> {
+    pub fn glance(&self, whole: Phases) -> Option<Phases> {
         let usual = self.phases(Timers::default(), false).measured();
         let measured = (GLANCE.0 * usual.as_secs_f64())
             .max(GLANCE.1 / self.rarest_rate)
@@ -97,13 +97,13 @@ impl Scales {
     }
 
     /// The length of a fault to which nothing has to react, under so many requests per second.
-    pub(crate) fn brief_fault(&self, rate: f64) -> Duration {
+    pub fn brief_fault(&self, rate: f64) -> Duration {
         self.phase((SHORT_RUN_REQUESTS / rate).max(JOBS_PER_RUN * self.job))
             .max(MIN_PHASE)
     }
 
     /// The time from which a recovery is slow. None is quicker than the jobs that are under way.
-    pub(crate) fn slow_recovery(&self) -> Duration {
+    pub fn slow_recovery(&self) -> Duration {
         self.phase(self.job).max(SLOW_RECOVERY)
     }
 
@@ -129,7 +129,7 @@ impl Scales {
 
 impl Phases {
     /// The same phases after another lead-in.
-    pub(crate) fn with_onset(self, onset: Duration) -> Self {
+    pub fn with_onset(self, onset: Duration) -> Self {
         let [settled, end] =
             [self.reaction(), self.length()].map(|time| onset.saturating_add(time));
         Self {
@@ -141,7 +141,7 @@ impl Phases {
     }
 
     /// The phases of the longest trigger of a cascade, which is measured from its onset.
-    pub(crate) fn of_triggers(self, scales: &Scales) -> Self {
+    pub fn of_triggers(self, scales: &Scales) -> Self {
         let seconds = (LONGEST_TRIGGER.0
             * self
                 .reaction()
@@ -163,12 +163,12 @@ impl Phases {
     }
 
     /// A run that ends with the measured part, or goes on for some time `after` it.
-    pub(crate) fn times(self, after: Duration) -> Times {
+    pub fn times(self, after: Duration) -> Times {
         Times::measuring(self.settled, self.measured().saturating_add(after))
     }
 
     /// Windows that are short beside the measured part, and of which one begins at the onset if they are not too many then.
-    pub(crate) fn window(self) -> Duration {
+    pub fn window(self) -> Duration {
         let [onset, measured, end] =
             [self.onset, self.measured(), self.end].map(Duration::as_nanos);
         let before = onset.div_ceil(measured / MEASURED_WINDOWS);
@@ -178,31 +178,31 @@ impl Phases {
     }
 
     /// From the onset to the measured part.
-    pub(crate) fn reaction(self) -> Duration {
+    pub fn reaction(self) -> Duration {
         self.settled.saturating_sub(self.onset)
     }
 
     /// From the onset to the end of the measured part.
-    pub(crate) fn length(self) -> Duration {
+    pub fn length(self) -> Duration {
         self.end.saturating_sub(self.onset)
     }
 
     /// The length of the measured part.
-    pub(crate) fn measured(self) -> Duration {
+    pub fn measured(self) -> Duration {
         self.end.saturating_sub(self.settled)
     }
 }
 
 impl Times {
     /// A run that is measured during a fault, and for a time in which the system may recover.
-    pub(crate) fn around_fault(onset: Duration, length: Duration, recovery: Duration) -> Self {
+    pub fn around_fault(onset: Duration, length: Duration, recovery: Duration) -> Self {
         Self::measuring(onset, length.saturating_add(recovery))
     }
 }
 
 impl Lost {
     /// A loss that is measured from when callers have had time to notice it, and standbys to take over.
-    pub(crate) fn under_load(
+    pub fn under_load(
         model: &Model,
         places: Loss,
         awaits_all_services: bool,

@@ -1,12 +1,12 @@
 //! Finds the end of the warm-up in a first run, which records only latencies.
 
-use crate::StudyError;
-use crate::trials::progress::{Progress, Ticker};
-use crate::trials::run::Options;
-use crate::trials::trial::Trial;
+use crate::progress::{Progress, Ticker};
+use crate::run::Options;
+use crate::trial::Trial;
 use clock::{Duration, Instant};
 use cluster::{Counters, EndReason, Observer, Tick};
 use model::Model;
+use record::error::StudyError;
 use stats::{BoundedSeries, Truncation, mser};
 
 /// The warm-up of a model. With `warmup: auto`, replication 0 is simulated once to find it.
@@ -42,16 +42,16 @@ const MIN_BATCHES: usize = 10;
 
 /// What the pilot found.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Warmup {
+pub struct Warmup {
     /// The longest warm-up of all workloads.
-    pub(crate) length: Duration,
+    pub length: Duration,
     /// Warnings, if it is not reliable.
-    pub(crate) warnings: Vec<String>,
+    pub warnings: Vec<String>,
 }
 
 /// Makes a world keep the latencies of each workload's successful requests, in the order in which they ended, as
 /// batch means.
-fn keep_latencies(counters: &mut Counters) {
+pub fn keep_latencies(counters: &mut Counters) {
     for latencies in &mut counters.latencies {
         latencies.series = Some(BoundedSeries::new(BATCH, MAX_BATCHES));
     }
@@ -61,7 +61,7 @@ fn keep_latencies(counters: &mut Counters) {
 ///
 /// If a series has not settled after half of the run, that half is cut, with a warning. If it is too short
 /// to decide, nothing is cut, with a warning.
-fn find_warmup<'n>(
+pub fn find_warmup<'n>(
     end: Instant,
     counters: &Counters,
     names: impl IntoIterator<Item = &'n str>,
@@ -115,67 +115,9 @@ impl Observer for Ticker<'_> {
 }
 
 /// A warm-up that needs no run, and so is the same for all variants: the model's own, or a tenth of the run.
-pub(crate) fn fixed_warmup(model: &Model) -> Duration {
+pub fn fixed_warmup(model: &Model) -> Duration {
     match model.run.warmup {
         model::Warmup::Fixed(length) => length,
         model::Warmup::Auto => model.run.duration.mul_f64(0.1),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use policy::Outcome;
-
-    /// One request per millisecond, with a latency of `latency(i)` nanoseconds.
-    fn found(requests: u64, latency: impl Fn(u64) -> u64) -> Warmup {
-        let end = Instant::from_nanos(requests * 1_000_000);
-        let mut counters = Counters::new(1, 2, 0);
-        keep_latencies(&mut counters);
-        for i in 0..requests {
-            let started = Instant::from_nanos(i * 1_000_000);
-            let ended = started + Duration::from_nanos(latency(i));
-            counters.call_ended(ended, 0, started, Outcome::Success);
-            counters.call_ended(ended, 1, started, Outcome::Success);
-        }
-        find_warmup(end, &counters, ["shoppers"])
-    }
-
-    /// Noise of 0..1000 ns.
-    fn noise(i: u64) -> u64 {
-        i.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 54
-    }
-
-    #[test]
-    fn the_transient_is_cut_where_it_ends() {
-        let warmup = found(10_000, |i| {
-            noise(i) + if i < 2_000 { 500_000 } else { 1_000 }
-        });
-        assert_eq!(warmup.warnings, [] as [String; 0]);
-        let ms = warmup.length.as_millis_f64();
-        assert!((1999.0..2050.0).contains(&ms), "cut at {ms} ms");
-    }
-
-    #[test]
-    fn a_long_series_is_cut_as_exactly_as_its_batches_allow() {
-        let warmup = found(400_000, |i| {
-            noise(i) + if i < 100_000 { 500_000 } else { 1_000 }
-        });
-        let seconds = warmup.length.as_secs_f64();
-        assert!((99.99..100.5).contains(&seconds), "cut at {seconds} s");
-    }
-
-    #[test]
-    fn a_series_that_never_settles_gives_a_warning() {
-        let warmup = found(1_000, |i| i * 1_000);
-        assert_eq!(warmup.length, Duration::from_nanos(500_000_000));
-        assert!(warmup.warnings[0].contains("`shoppers` had not settled"));
-    }
-
-    #[test]
-    fn a_handful_of_requests_is_not_judged() {
-        let warmup = found(40, |i| i * 1_000);
-        assert_eq!(warmup.length, Duration::ZERO);
-        assert!(warmup.warnings[0].contains("too few responses"));
     }
 }

@@ -1,12 +1,12 @@
 //! What connects a study with its host: its progress, what it knows so far, ways to stop it, and a clock.
 
-use crate::StudyError;
-use crate::measure::recorder::Watcher;
-use crate::trials::cache::ReplicationCache;
-use crate::trials::memory_limit::MemoryBudget;
-use crate::trials::time_limit::{Steps, TimeLimit};
+use crate::cache::ReplicationCache;
+use crate::memory_limit::MemoryBudget;
+use crate::time_limit::{Steps, TimeLimit};
 use clock::{Duration, Instant};
 use cluster::Tick;
+use measure::recorder::Watcher;
+use record::error::StudyError;
 use std::fmt;
 use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, PoisonError, RwLock};
@@ -109,7 +109,7 @@ impl Progress {
 
     /// Simulated seconds per second of some work, which is stopped after `patience_s`. `None` without a clock, after a
     /// stop, and if nothing was simulated.
-    pub(crate) fn speed_of(&self, patience_s: f64, work: impl FnOnce(&Self)) -> Option<f64> {
+    pub fn speed_of(&self, patience_s: f64, work: impl FnOnce(&Self)) -> Option<f64> {
         let clock = self.clock.0.clone().filter(|_| !self.is_stopped())?;
         let started = clock();
         let own = Self::new().with_callback(move |own| {
@@ -146,7 +146,7 @@ impl Progress {
     }
 
     /// Does work that a result needs however short its time is. Only a [stop](Self::stop) ends it.
-    pub(crate) fn without_limit<T>(&self, work: impl FnOnce() -> T) -> T {
+    pub fn without_limit<T>(&self, work: impl FnOnce() -> T) -> T {
         let steps = || self.steps.write().unwrap_or_else(PoisonError::into_inner);
         let limit = steps().take();
         let result = work();
@@ -161,14 +161,14 @@ impl Progress {
     }
 
     /// Names a step of such work, in place of what was being done.
-    pub(crate) fn begin_step(&self, number: usize, count: usize, what: &str) {
+    pub fn begin_step(&self, number: usize, count: usize, what: &str) {
         self.is_open.store(true, Relaxed);
         let mut known = self.known.lock().unwrap_or_else(PoisonError::into_inner);
         known.retain(|(topic, _)| !["now", "step"].contains(topic));
         known.push(("step", format!("{number} of {count}, {what}")));
     }
 
-    pub(crate) fn has_limit(&self) -> bool {
+    pub fn has_limit(&self) -> bool {
         self.steps().is_some()
     }
 
@@ -180,7 +180,7 @@ impl Progress {
     }
 
     /// Does some runs at the same time. `None` if the limit is reached before their end: none of them counts then.
-    pub(crate) fn step<T>(&self, runs: impl FnOnce() -> T) -> Option<T> {
+    pub fn step<T>(&self, runs: impl FnOnce() -> T) -> Option<T> {
         let Some(steps) = self.steps().filter(|it| it.begin()) else {
             return Some(runs());
         };
@@ -204,7 +204,7 @@ impl Progress {
     }
 
     /// Ends a search with its `result`. If it was stopped, returns a warning with the parts that are still `open`.
-    pub(crate) fn end_search(
+    pub fn end_search(
         &self,
         result: Result<(), StudyError>,
         open: &[&str],
@@ -228,14 +228,14 @@ impl Progress {
     }
 
     /// Replaces what is known of a topic.
-    pub(crate) fn tell(&self, topic: &'static str, text: String) {
+    pub fn tell(&self, topic: &'static str, text: String) {
         let mut known = self.known.lock().unwrap_or_else(PoisonError::into_inner);
         known.retain(|it| it.0 != topic);
         known.push((topic, text));
     }
 
     /// [`StudyError::Stopped`] if it was.
-    pub(crate) fn go_on(&self) -> Result<(), StudyError> {
+    pub fn go_on(&self) -> Result<(), StudyError> {
         (!self.is_stopped())
             .then_some(())
             .ok_or(StudyError::Stopped)
@@ -275,7 +275,7 @@ impl Progress {
     }
 
     /// Adds time to simulate.
-    pub(crate) fn expect(&self, time: Duration) {
+    pub fn expect(&self, time: Duration) {
         add(&self.total, time);
     }
 
@@ -286,12 +286,12 @@ impl Progress {
     }
 
     /// Adds time to simulate, out of the reserve as long as that lasts.
-    pub(crate) fn claim(&self, time: Duration) {
+    pub fn claim(&self, time: Duration) {
         self.expect(time.saturating_sub(take(&self.reserved, time)));
     }
 
     /// Removes time from the reserve, which is not needed after all.
-    pub(crate) fn release(&self, time: Duration) {
+    pub fn release(&self, time: Duration) {
         take(&self.total, take(&self.reserved, time));
     }
 
@@ -300,17 +300,17 @@ impl Progress {
     }
 
     /// Reserves the next runs of a search that does not know how many will follow them.
-    pub(crate) fn reserve_ahead(&self, time: Duration) {
+    pub fn reserve_ahead(&self, time: Duration) {
         self.is_open.fetch_or(time > self.reserved(), Relaxed);
         self.reserve_at_least(time);
     }
 
     /// The same for the usual number of runs, each of this length.
-    pub(crate) fn reserve_more_runs(&self, length: Duration) {
+    pub fn reserve_more_runs(&self, length: Duration) {
         self.reserve_ahead(length.saturating_mul(RUNS_AHEAD));
     }
 
-    pub(crate) fn reserve_at_most(&self, time: Duration) {
+    pub fn reserve_at_most(&self, time: Duration) {
         self.release(self.reserved().saturating_sub(time));
     }
 
@@ -326,11 +326,11 @@ impl Progress {
         self.total.store(all as u64, Relaxed);
     }
 
-    pub(crate) fn expect_cells(&self, count: usize) {
+    pub fn expect_cells(&self, count: usize) {
         self.cells.fetch_add(count, Relaxed);
     }
 
-    pub(crate) fn finish_cell(&self) {
+    pub fn finish_cell(&self) {
         self.cells_finished.fetch_add(1, Relaxed);
     }
 
@@ -409,50 +409,4 @@ fn take(sum: &AtomicU64, time: Duration) -> Duration {
         Some(ns.saturating_sub(time.as_nanos()))
     });
     time.min(Duration::from_nanos(had))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_fraction_is_of_the_expected_time() {
-        let progress = Progress::new();
-        assert_eq!(progress.fraction(), 0.0);
-        progress.expect(Duration::from_secs(8));
-        progress.advance(Duration::from_secs(2));
-        assert_eq!(progress.fraction(), 0.25);
-        // Half of what is left was reserved, so that nothing comes on top until it is used up.
-        progress.reserve(Duration::from_secs(8));
-        assert_eq!(progress.fraction(), 0.125);
-        progress.claim(Duration::from_secs(6));
-        assert_eq!(progress.fraction(), 0.125);
-        progress.claim(Duration::from_secs(18));
-        assert_eq!(progress.fraction(), 0.0625);
-        progress.advance(Duration::MAX);
-        assert_eq!(progress.fraction(), 1.0);
-    }
-
-    #[test]
-    fn the_end_is_open_once_a_search_outgrows_its_estimate() {
-        let progress = Progress::new();
-        progress.reserve(Duration::from_secs(8));
-        progress.reserve_ahead(Duration::from_secs(8));
-        assert!(!progress.is_open_ended());
-        progress.reserve_ahead(Duration::from_secs(9));
-        assert!(progress.is_open_ended());
-    }
-
-    #[test]
-    fn an_unused_estimate_is_dropped() {
-        let progress = Progress::new();
-        progress.expect(Duration::from_secs(2));
-        progress.reserve(Duration::from_secs(18));
-        progress.advance(Duration::from_secs(2));
-        assert_eq!(progress.fraction(), 0.1);
-        progress.reserve_at_most(Duration::from_secs(8));
-        assert_eq!(progress.fraction(), 0.2);
-        progress.release(Duration::from_secs(100));
-        assert_eq!(progress.fraction(), 1.0);
-    }
 }

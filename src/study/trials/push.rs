@@ -3,11 +3,11 @@
 //! Retries and redeliveries can keep a system overloaded once chance has filled its queues. Runs that stayed calm say little about that,
 //! however many requests they have, as the next one may go just beyond their largest backlog.
 
-use crate::measure::observed::Observed;
-use crate::measure::recorder::Watcher;
-use crate::measure::sample::is_near_a_limit;
 use clock::{Duration, Instant};
 use cluster::{EndReason, Limits, Observer, World};
+use measure::observed::Observed;
+use measure::recorder::Watcher;
+use measure::sample::is_near_a_limit;
 use model::{MessageQueue, Model};
 use policy::config::LayerConfig;
 

@@ -1,13 +1,13 @@
 //! The one judge of what a change makes worse than the baseline: for `compare --under-faults`, for fixes, and for `tune`.
 
-use crate::measure::key::{Figure, Kind, MetricKey};
-use crate::measure::metrics::Metric;
-use crate::measure::objectives::{Harm, Objective, Verdict, objectives_of};
-use crate::measure::observed::per;
-use crate::measure::sample::ERROR;
-use crate::trials::baseline::{STANDARD_ERRORS, TOLERANCE, percent};
-use crate::trials::difference::{Difference, paired};
-use crate::trials::variant::Variant;
+use crate::baseline::{STANDARD_ERRORS, TOLERANCE, percent};
+use crate::difference::{Difference, paired};
+use crate::variant::Variant;
+use measure::key::{Figure, Kind, MetricKey};
+use measure::metrics::Metric;
+use measure::objectives::{Harm, Objective, Verdict, objectives_of};
+use measure::observed::per;
+use measure::sample::ERROR;
 use stats::Paired;
 use std::fmt;
 
@@ -22,27 +22,27 @@ const MIN_BACKLOG: f64 = 10.0;
 
 /// How strict the judge is.
 #[derive(Clone, Copy)]
-pub(crate) struct Rules {
+pub struct Rules {
     /// The probability that a metric is called better or worse by chance. A search that checks its advice has too few
     /// runs for that, and would rather suspect a good change than advise a bad one.
-    pub(crate) error: Option<f64>,
+    pub error: Option<f64>,
     /// Multiplies the tolerances of shares and times.
-    pub(crate) tolerance: f64,
+    pub tolerance: f64,
     /// Multiplies that of lasting harm.
-    pub(crate) harm_tolerance: f64,
+    pub harm_tolerance: f64,
     /// Without faults, users feel a regression all year.
-    pub(crate) is_calm: bool,
+    pub is_calm: bool,
 }
 
 impl Rules {
-    pub(crate) const AS_WRITTEN: Self = Self {
+    pub const AS_WRITTEN: Self = Self {
         error: None,
         tolerance: 1.0,
         harm_tolerance: 1.0,
         is_calm: false,
     };
     /// A fix may spend a little of the error budget on normal days, as any shorter timeout does.
-    pub(crate) const WITHOUT_FAULTS: Self = Self {
+    pub const WITHOUT_FAULTS: Self = Self {
         is_calm: true,
         tolerance: 5.0,
         ..Self::AS_WRITTEN
@@ -52,13 +52,13 @@ impl Rules {
         self.tolerance * if self.is_calm { calm } else { with_fault }
     }
 
-    pub(crate) fn share_tolerance(self) -> f64 {
+    pub fn share_tolerance(self) -> f64 {
         self.scaled(SHARE_TOLERANCE)
     }
 }
 
 /// The runs before and after a change. Its methods take the key of a metric on each side, as a workload may be renamed.
-pub(crate) struct Judge<'a> {
+pub struct Judge<'a> {
     both: [&'a Variant<'a>; 2],
     rules: Rules,
     /// The SLOs after the change.
@@ -67,28 +67,28 @@ pub(crate) struct Judge<'a> {
 
 /// How a value has moved of which less is better.
 #[derive(Clone, Copy)]
-pub(crate) struct Shift {
-    pub(crate) before: f64,
-    pub(crate) after: f64,
-    pub(crate) pairs: Paired,
-    pub(crate) tolerance: f64,
-    pub(crate) difference: Difference,
+pub struct Shift {
+    pub before: f64,
+    pub after: f64,
+    pub pairs: Paired,
+    pub tolerance: f64,
+    pub difference: Difference,
 }
 
 impl Shift {
-    pub(crate) fn is_worse(&self) -> bool {
+    pub fn is_worse(&self) -> bool {
         matches!(self.difference, Difference::Worse(_))
     }
 }
 
 impl<'a> Judge<'a> {
-    pub(crate) fn new(both: [&'a Variant<'a>; 2], rules: Rules) -> Self {
+    pub fn new(both: [&'a Variant<'a>; 2], rules: Rules) -> Self {
         let slos = objectives_of(&both[1].model);
         Self { both, rules, slos }
     }
 
     /// The pairs of a value that follows from some figures of a component.
-    pub(crate) fn pairs<const N: usize>(
+    pub fn pairs<const N: usize>(
         &self,
         keys: [MetricKey<'_>; 2],
         figures: [Figure; N],
@@ -119,7 +119,7 @@ impl<'a> Judge<'a> {
     }
 
     /// Any metric, with a tolerance that follows from its old value.
-    pub(crate) fn metric(
+    pub fn metric(
         &self,
         keys: [MetricKey<'_>; 2],
         tolerance: impl Fn(f64) -> f64,
@@ -128,12 +128,12 @@ impl<'a> Judge<'a> {
         self.shift(pairs, tolerance(pairs.first().mean()?), noise(&pairs, 0.0))
     }
 
-    pub(crate) fn target(&self, key: MetricKey<'_>) -> Option<f64> {
+    pub fn target(&self, key: MetricKey<'_>) -> Option<f64> {
         Some(self.slos.iter().find(|slo| slo.key() == key)?.target)
     }
 
     /// The requests of a workload that fail.
-    pub(crate) fn failures(&self, keys: [MetricKey<'_>; 2]) -> Option<Shift> {
+    pub fn failures(&self, keys: [MetricKey<'_>; 2]) -> Option<Shift> {
         let pairs = self.pairs(
             keys,
             [Figure::Availability, Figure::Issued, Figure::Hanging],
@@ -147,7 +147,7 @@ impl<'a> Judge<'a> {
     }
 
     /// The requests of a workload that fail or get a degraded response.
-    pub(crate) fn incomplete(&self, keys: [MetricKey<'_>; 2]) -> Option<Shift> {
+    pub fn incomplete(&self, keys: [MetricKey<'_>; 2]) -> Option<Shift> {
         let figures = [
             Figure::Availability,
             Figure::Issued,
@@ -175,7 +175,7 @@ impl<'a> Judge<'a> {
     }
 
     /// With a fault, a percentile that meets its SLO may rise up to it.
-    pub(crate) fn time(&self, keys: [MetricKey<'_>; 2]) -> Option<Shift> {
+    pub fn time(&self, keys: [MetricKey<'_>; 2]) -> Option<Shift> {
         self.metric(keys, |old| {
             let tolerance = match self
                 .target(keys[1])
@@ -189,7 +189,7 @@ impl<'a> Judge<'a> {
     }
 
     /// A component that a model does not have, or does not use, does no harm.
-    pub(crate) fn harm(&self, keys: [MetricKey<'_>; 2]) -> Option<Shift> {
+    pub fn harm(&self, keys: [MetricKey<'_>; 2]) -> Option<Shift> {
         self.lasting(
             self.pairs(keys, [keys[1].figure], |[share]| share.or(Some(0.0))),
             keys[1].harm()?,
@@ -197,7 +197,7 @@ impl<'a> Judge<'a> {
     }
 
     /// Harm does not heal, so even a fault may add hardly any, and a search takes any that it sees seriously.
-    pub(crate) fn lasting(&self, pairs: Paired, harm: Harm) -> Option<Shift> {
+    pub fn lasting(&self, pairs: Paired, harm: Harm) -> Option<Shift> {
         let least = if harm == Harm::Growth {
             SHARE_TOLERANCE.1
         } else {
@@ -251,18 +251,18 @@ fn noise(pairs: &Paired, least: f64) -> f64 {
 
 /// A share that is worse with a change than without it.
 #[derive(Clone, Debug)]
-pub(crate) struct Regression {
-    pub(crate) kind: Worse,
+pub struct Regression {
+    pub kind: Worse,
     /// A workload or a queue; the metric of an SLO.
-    pub(crate) subject: String,
-    pub(crate) before: f64,
-    pub(crate) after: f64,
+    pub subject: String,
+    pub before: f64,
+    pub after: f64,
     /// Whether the workload loses nothing on the whole, if a degraded response is half as bad as a failure.
-    pub(crate) is_offset: bool,
+    pub is_offset: bool,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Worse {
+pub enum Worse {
     Failures,
     DegradedResponses,
     LostMessages,
@@ -274,11 +274,7 @@ pub(crate) enum Worse {
 }
 
 /// The work that a change loses, degrades or leaves undone.
-pub(crate) fn regressions(
-    today: &Variant<'_>,
-    changed: &Variant<'_>,
-    rules: Rules,
-) -> Vec<Regression> {
+pub fn regressions(today: &Variant<'_>, changed: &Variant<'_>, rules: Rules) -> Vec<Regression> {
     let judge = Judge::new([today, changed], rules);
     let mut all = if rules.is_calm {
         broken_slos(today, changed)
@@ -336,7 +332,7 @@ pub(crate) fn regressions(
 }
 
 /// The SLOs that are met today, and clearly are not with a change.
-pub(crate) fn broken_slos(today: &Variant<'_>, changed: &Variant<'_>) -> Vec<Regression> {
+pub fn broken_slos(today: &Variant<'_>, changed: &Variant<'_>) -> Vec<Regression> {
     let [old, new] = [today, changed].map(|variant| variant.judge(&[], ERROR));
     let broken = old.beside(&new).filter(|(old, new)| {
         let is_clear = old.one.verdict == Verdict::Met && !old.is_implied

@@ -1,7 +1,7 @@
 //! The scales of a model: its slowest job, its rarest arrivals and its timers. The lengths of runs follow from them.
 
-use crate::measure::topology::{has_cache, steps};
 use clock::Duration;
+use measure::topology::{has_cache, steps};
 use model::{
     CacheContent, Discovery, Model, Service, ServiceId, Sharing, Source, Step, Warmup,
     balancer_cache, timeline,
@@ -15,7 +15,7 @@ const MAX_TIMEOUT: f64 = 30.0;
 
 /// The scales of a model under a steady load. All times are in seconds.
 #[derive(Clone, Debug)]
-pub(crate) struct Scales {
+pub struct Scales {
     /// The requests per second of all workloads, and of the rarest one.
     pub(super) rate: f64,
     pub(super) rarest_rate: f64,
@@ -38,9 +38,9 @@ pub(crate) struct Scales {
 
 /// The seconds that a system takes to get over a fault of a service.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Timers {
+pub struct Timers {
     /// Until callers and queues have reacted to an instance that refuses connections, and to a silent one.
-    pub(super) reaction: f64,
+    pub reaction: f64,
     pub(super) silence: f64,
     pub(super) scaling: f64,
     pub(super) startup: f64,
@@ -49,7 +49,7 @@ pub(crate) struct Timers {
 
 impl Scales {
     /// `rates` has the requests per second of each workload.
-    pub(crate) fn of(model: &Model, rates: &[f64]) -> Self {
+    pub fn of(model: &Model, rates: &[f64]) -> Self {
         let rate = rates.iter().sum::<f64>().max(1e-9);
         let targets = (0..rates.len()).filter_map(|id| model.slo.of_workload(id).availability);
         let warming = lead_in(model, has_cache(model));
@@ -76,7 +76,7 @@ impl Scales {
     }
 
     /// The scales of runs that start with the instances which autoscalers want. SLOs count up to `max_limit` seconds.
-    pub(crate) fn brisk(self, model: &Model, max_limit: f64) -> Self {
+    pub fn brisk(self, model: &Model, max_limit: f64) -> Self {
         let fills = model.services.iter().flat_map(steps).any(|step| {
             matches!(step, Step::Cache(cache) if !matches!(cache.content, CacheContent::HitRatio { warm_after: 0, .. }))
         });
@@ -88,7 +88,7 @@ impl Scales {
     }
 
     /// The longest timers, if a run `awaits` that a service is noticed, that it has scaled, and that it has started.
-    pub(crate) fn timers(&self, awaits: impl Fn(ServiceId) -> [bool; 3]) -> Timers {
+    pub fn timers(&self, awaits: impl Fn(ServiceId) -> [bool; 3]) -> Timers {
         let mut longest = Timers::default();
         for (id, own) in self.services.iter().enumerate() {
             let [noticed, scaled, started] = awaits(id).map(f64::from);
@@ -103,7 +103,7 @@ impl Scales {
 }
 
 impl Timers {
-    pub(super) fn of(model: &Model, id: ServiceId) -> Self {
+    pub fn of(model: &Model, id: ServiceId) -> Self {
         let service = &model.services[id];
         let mut reaction = reaction(service) + balancer_cache(model, id).as_secs_f64();
         let serves = |queue: &model::MessageQueue| {
@@ -127,7 +127,7 @@ impl Timers {
 
 /// The mean seconds that the slowest endpoint takes by itself. What outlasts the model's own run, as a session may, is no
 /// job that anyone waits for.
-pub(crate) fn slowest_job(model: &Model) -> f64 {
+pub fn slowest_job(model: &Model) -> f64 {
     let endpoints = model.services.iter().flat_map(|service| &service.endpoints);
     let jobs = endpoints.map(|endpoint| self_time(&endpoint.steps));
     jobs.filter(|job| *job < model.run.duration.as_secs_f64())
@@ -215,7 +215,7 @@ fn election(service: &Service) -> f64 {
 }
 
 /// Seconds until a service has a new primary.
-pub(crate) fn failover(service: &Service) -> f64 {
+pub fn failover(service: &Service) -> f64 {
     promotion(service).max(election(service))
 }
 
@@ -255,7 +255,7 @@ fn reaction(service: &Service) -> f64 {
 }
 
 /// Seconds until a standby has taken over; the most, if they are a range.
-pub(crate) fn promotion(service: &Service) -> f64 {
+pub fn promotion(service: &Service) -> f64 {
     match service.standby.as_ref().map(|standby| &standby.promotion) {
         Some(model::Distribution::Uniform { high, .. }) => high / 1e9,
         Some(time) => time.mean_ns() / 1e9,
@@ -301,14 +301,14 @@ fn highest_limit(model: &Model) -> f64 {
 }
 
 /// Seconds for two rounds of an autoscaler.
-pub(crate) fn scaling(service: &Service) -> f64 {
+pub fn scaling(service: &Service) -> f64 {
     let scale = service.autoscale.as_ref();
     scale.map_or(0.0, |scale| {
         2.0 * (scale.interval.as_secs_f64() + startup(service))
     })
 }
 
-pub(crate) fn startup(service: &Service) -> f64 {
+pub fn startup(service: &Service) -> f64 {
     service.lifecycle.startup.mean_ns() / 1e9
 }
 
@@ -343,32 +343,5 @@ fn noticing(discovery: &Discovery) -> f64 {
             30.0 * seconds(gossip.probe_interval) + gossip.suspect_for.map_or(0.0, seconds)
         }
         Discovery::Kubernetes(endpoints) => 5.0 * endpoints.propagation.mean_ns() / 1e9,
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn the_slowest_job_takes_the_slower_branch_and_all_its_rounds() {
-        for (step, seconds) in [
-            ("{if: v, above: 1, then: [wait: 9s], else: [wait: 1s]}", 9.0),
-            ("{repeat: {times: 4, per: v, steps: [wait: 2s]}}", 8.0),
-        ] {
-            let model = crate::testing::model(&format!(
-                "variables: {{v: {{}}}}
-services: {{s: {{endpoints: {{e: [{step}]}}}}}}
-workloads: {{w: {{target: s.e, batch: {{size: 1}}}}}}"
-            ));
-            assert_eq!(super::slowest_job(&model), seconds, "{step}");
-        }
-    }
-
-    #[test]
-    fn searches_wait_for_the_whole_lease_of_patroni() {
-        let model = crate::testing::model(
-            "services: {db: {instances: 2, replication: {preset: patroni}, endpoints: {put: []}}}
-workloads: {w: {target: db.put, batch: {size: 1}}}",
-        );
-        assert!(super::Timers::of(&model, 0).reaction >= 30.0);
     }
 }

@@ -1,28 +1,28 @@
 //! Simulates one replication of a model, and measures it.
 
-use crate::measure::causes::profile::{PROFILED_REPLICATIONS, PooledProfiles, needs_profile};
-use crate::measure::fates::Follower;
-use crate::measure::figures::ModelParts;
-use crate::measure::figures::order::Orders;
-use crate::measure::figures::tenants::HurtKeys;
-use crate::measure::history::History;
-use crate::measure::observed::{Observed, Pooled};
-use crate::measure::recorder::{Recorder, Watcher};
-use crate::measure::schedule::Schedule;
-use crate::measure::windows::{Windowed, Windows};
-use crate::measure::within_run::is_steady;
-use crate::record::Violation;
-use crate::trials::cache::Key;
-use crate::trials::progress::Progress;
-use crate::trials::push;
-use crate::trials::run::Options;
-use crate::trials::trial::Trial;
+use crate::cache::Key;
+use crate::progress::Progress;
+use crate::push;
+use crate::run::Options;
+use crate::trial::Trial;
 use cluster::{EndReason, Ended, ProfilePlan, World};
+use measure::causes::profile::{PROFILED_REPLICATIONS, PooledProfiles, needs_profile};
+use measure::fates::Follower;
+use measure::figures::ModelParts;
+use measure::figures::order::Orders;
+use measure::figures::tenants::HurtKeys;
+use measure::history::History;
+use measure::observed::{Observed, Pooled};
+use measure::recorder::{Recorder, Watcher};
+use measure::schedule::Schedule;
+use measure::windows::{Windowed, Windows};
+use measure::within_run::is_steady;
 use model::Model;
+use record::Violation;
 use std::sync::OnceLock;
 
 /// A model and the settings of its run.
-pub(crate) struct Simulator<'a> {
+pub struct Simulator<'a> {
     pub(crate) model: &'a Model,
     pub(crate) options: Options,
     pub(crate) progress: &'a Progress,
@@ -46,7 +46,7 @@ pub(crate) type IsOver<'a> = dyn Fn(History<'_>) -> bool + Sync + 'a;
 
 /// One replication that has ended.
 #[derive(Clone)]
-pub(crate) struct Simulated {
+pub struct Simulated {
     pub(crate) number: u32,
     pub(crate) ended: Ended,
     pub(crate) observed: Observed,
@@ -89,7 +89,7 @@ impl<'a> Simulator<'a> {
 
     /// Runs a replication; the second part can be added over replications. `None` if a stop came before it
     /// began.
-    pub(crate) fn measure(&self, number: u32) -> Option<(Simulated, Pooled)> {
+    pub fn measure(&self, number: u32) -> Option<(Simulated, Pooled)> {
         if self.progress.is_stopped() {
             return None;
         }
@@ -230,7 +230,7 @@ impl<'a> Simulator<'a> {
 
 /// The violated invariants that the world has found, and edges on which calls did not end exactly once.
 fn violations(replication: u32, ended: &Ended, world: &World, edges: &[String]) -> Vec<Violation> {
-    let mut found = Vec::from_iter(Violation::all(ended, replication));
+    let mut found = Vec::from_iter(violations_of(ended, replication));
     for (edge, &held) in world.in_flight().iter().enumerate() {
         let counted = world.counters.calls[edge].in_flight();
         if counted == Some(held) {
@@ -251,15 +251,13 @@ fn violations(replication: u32, ended: &Ended, world: &World, edges: &[String]) 
     found
 }
 
-impl Violation {
-    /// The violations that the world of a replication has found.
-    pub(crate) fn all(ended: &Ended, replication: u32) -> impl Iterator<Item = Self> {
-        ended.violations.iter().map(move |violation| Self {
-            checker: violation.checker.to_owned(),
-            replication,
-            at_s: violation.at.as_secs_f64(),
-            event: violation.event,
-            what: violation.what.clone(),
-        })
-    }
+/// The violations that the world of a replication has found.
+pub(crate) fn violations_of(ended: &Ended, replication: u32) -> impl Iterator<Item = Violation> {
+    ended.violations.iter().map(move |violation| Violation {
+        checker: violation.checker.to_owned(),
+        replication,
+        at_s: violation.at.as_secs_f64(),
+        event: violation.event,
+        what: violation.what.clone(),
+    })
 }

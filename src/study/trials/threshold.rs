@@ -4,8 +4,8 @@
 //! outwards until it has a value on each side. It then interpolates while that pays, and otherwise halves. Tries without a
 //! clear answer form a band, which is narrowed from both sides. No statistical test is made.
 
-use crate::record::Verdict;
-use crate::trials::quantity::significant;
+use crate::quantity::significant;
+use record::Verdict;
 
 /// An interpolated value keeps this share of a gap from its ends.
 const EDGE_SHARE: f64 = 0.05;
@@ -19,7 +19,7 @@ const MAX_EXACT_COUNT: f64 = 32.0;
 
 /// Which values can be tried, and when two are close enough.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum Scale {
+pub enum Scale {
     /// Loads with four digits, until they differ by this share.
     Load(f64),
     /// Any numbers, until they differ by so much.
@@ -32,32 +32,32 @@ pub(crate) enum Scale {
 
 /// How a search goes on while all tries are on one side.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Steps {
-    pub(crate) start: f64,
-    pub(crate) lowest: f64,
-    pub(crate) highest: f64,
+pub struct Steps {
+    pub start: f64,
+    pub lowest: f64,
+    pub highest: f64,
     /// The factor of the first step. Each further one is the square of the one before, up to `max_factor`.
-    pub(crate) factor: f64,
-    pub(crate) max_factor: f64,
+    pub factor: f64,
+    pub max_factor: f64,
 }
 
 /// A search, with its tries so far.
 #[derive(Clone, Debug)]
-pub(crate) struct Threshold {
+pub struct Threshold {
     scale: Scale,
     steps: Steps,
     /// Rising values with their margins; `None` without a clear answer.
-    tried: Vec<(f64, Option<f64>)>,
+    pub tried: Vec<(f64, Option<f64>)>,
     /// Whether the last interpolation has come much closer.
     interpolation_pays: bool,
     /// How the margin is expected to change with the value, as long as that is not measured.
-    pub(crate) slope: Option<f64>,
+    pub slope: Option<f64>,
     /// A margin so close to 0 ends [`Self::run`].
-    pub(crate) noise: f64,
+    pub noise: f64,
 }
 
 /// The margin of a try of which only the side is known.
-pub(crate) fn side(is_below: bool) -> f64 {
+pub fn side(is_below: bool) -> f64 {
     if is_below {
         f64::INFINITY
     } else {
@@ -66,9 +66,7 @@ pub(crate) fn side(is_below: bool) -> f64 {
 }
 
 /// The highest value that is met, below all that are missed, and the lowest that is missed.
-pub(crate) fn bracket(
-    tried: impl Iterator<Item = (f64, Verdict)> + Clone,
-) -> (Option<f64>, Option<f64>) {
+pub fn bracket(tried: impl Iterator<Item = (f64, Verdict)> + Clone) -> (Option<f64>, Option<f64>) {
     let with = |wanted| {
         tried
             .clone()
@@ -80,7 +78,7 @@ pub(crate) fn bracket(
 }
 
 impl Threshold {
-    pub(crate) fn new(scale: Scale, steps: Steps) -> Self {
+    pub fn new(scale: Scale, steps: Steps) -> Self {
         Self {
             scale,
             steps,
@@ -92,7 +90,7 @@ impl Threshold {
     }
 
     /// A search between a value below the threshold and one above it.
-    pub(crate) fn between(scale: Scale, low: f64, high: f64) -> Self {
+    pub fn between(scale: Scale, low: f64, high: f64) -> Self {
         let tried = vec![(low, Some(side(true))), (high, Some(side(false)))];
         Self {
             tried,
@@ -101,17 +99,14 @@ impl Threshold {
     }
 
     /// Adds a try, or replaces that of the same value.
-    pub(crate) fn tell(&mut self, value: f64, margin: Option<f64>) {
+    pub fn tell(&mut self, value: f64, margin: Option<f64>) {
         self.tried.retain(|(other, _)| *other != value);
         let position = self.tried.partition_point(|(other, _)| *other < value);
         self.tried.insert(position, (value, margin));
     }
 
     /// Tries values until the search is over.
-    pub(crate) fn run<E>(
-        &mut self,
-        mut margin_at: impl FnMut(f64) -> Result<f64, E>,
-    ) -> Result<(), E> {
+    pub fn run<E>(&mut self, mut margin_at: impl FnMut(f64) -> Result<f64, E>) -> Result<(), E> {
         while let Some(value) = self.next() {
             let (margin, ends) = (margin_at(value)?, self.ends());
             let was_guess = self.interpolation_pays && self.crossing().is_some();
@@ -128,7 +123,7 @@ impl Threshold {
     }
 
     /// The value to try; `None` if the search is over.
-    pub(crate) fn next(&self) -> Option<f64> {
+    pub fn next(&self) -> Option<f64> {
         let Some([(low, _), (high, _)]) = self.ends() else {
             return self.step();
         };
@@ -171,7 +166,7 @@ impl Threshold {
     }
 
     /// The nearest tries below and above the threshold.
-    pub(crate) fn bracket(&self) -> (Option<f64>, Option<f64>) {
+    pub fn bracket(&self) -> (Option<f64>, Option<f64>) {
         let verdict = |margin: f64| {
             if margin >= 0.0 {
                 Verdict::Met
@@ -187,14 +182,14 @@ impl Threshold {
     }
 
     /// Where the line through their margins crosses 0; `None` if they are not known.
-    pub(crate) fn crossing(&self) -> Option<f64> {
+    pub fn crossing(&self) -> Option<f64> {
         let [(low, below), (high, above)] = self.ends()?;
         let measured = Some((above - below) / (high - low)).filter(|slope| slope.is_finite());
         let value = high - above / measured.or(self.slope)?;
         value.is_finite().then(|| value.max(low))
     }
 
-    fn ends(&self) -> Option<[(f64, f64); 2]> {
+    pub fn ends(&self) -> Option<[(f64, f64); 2]> {
         let (low, high) = self.bracket();
         let with_margin =
             |end: f64| Some((end, self.tried.iter().find(|(value, _)| *value == end)?.1?));
@@ -238,87 +233,6 @@ impl Scale {
                 geometric().round().clamp(low + 1.0, high - 1.0)
             }
             Self::Quantity { .. } => geometric(),
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use proptest::prelude::*;
-
-    const WIDTH: f64 = 1.0 / 64.0;
-
-    /// A search for a capacity, if loads within the share `blur` of it have no clear answer.
-    fn of_load(capacity: f64, blur: f64, start: f64) -> Threshold {
-        let steps = Steps {
-            start,
-            lowest: 0.1,
-            highest: 1600.0,
-            factor: 2.0,
-            max_factor: 2.0,
-        };
-        let mut search = Threshold::new(Scale::Load(0.01), steps);
-        while let Some(load) = search.next() {
-            let is_clear = (load / capacity - 1.0).abs() >= blur;
-            search.tell(load, is_clear.then(|| side(load <= capacity)));
-        }
-        search
-    }
-
-    fn of_level(slope: Option<f64>, margin: fn(f64) -> f64) -> Threshold {
-        let mut search = Threshold::between(Scale::Level(WIDTH), 0.0, 1.0);
-        (search.slope, search.noise) = (slope, 0.15);
-        search.tell(1.0, Some(margin(1.0)));
-        search.run(|level| Ok::<_, ()>(margin(level))).unwrap();
-        search
-    }
-
-    #[test]
-    fn a_threshold_out_of_range_has_an_open_end() {
-        assert_eq!(of_load(1e9, 0.0, 100.0).bracket(), (Some(1600.0), None));
-        assert_eq!(of_load(1e-9, 0.0, 100.0).bracket(), (None, Some(0.1)));
-    }
-
-    #[test]
-    fn a_higher_value_that_is_met_changes_nothing() {
-        let mut search = Threshold::between(Scale::Load(0.01), 100.0, 200.0);
-        search.tell(400.0, Some(1.0));
-        assert_eq!(search.bracket(), (Some(100.0), Some(200.0)));
-    }
-
-    #[test]
-    fn a_line_takes_one_try_if_its_slope_is_known() {
-        let search = of_level(Some(-7.0), |level| 7.0 * (0.3 - level));
-        assert!((search.crossing().unwrap() - 0.3).abs() < 1e-9);
-        assert_eq!(search.tried.len(), 2 + 1);
-    }
-
-    #[test]
-    fn a_step_is_found_by_halving_whatever_slope_was_expected() {
-        for (slope, most) in [(None, 6), (Some(-7.0), 12)] {
-            let search = of_level(slope, |level| if level > 0.3 { -1.0 } else { 1.0 });
-            assert!((0.3..0.3 + WIDTH).contains(&search.bracket().1.unwrap()));
-            assert!(search.tried.len() <= 2 + most, "{search:?}");
-        }
-    }
-
-    #[test]
-    fn what_is_missed_at_any_level_ends_at_the_lowest() {
-        for margin in [(|_| -0.05) as fn(f64) -> f64, |_| -3.0, |_| side(false)] {
-            assert!(of_level(Some(-7.0), margin).bracket().1.unwrap() <= WIDTH);
-        }
-    }
-
-    proptest! {
-        #[test]
-        fn the_threshold_is_between(capacity in 10.0..1000.0f64, start in 100.0..1000.0f64, blur in 0.0..0.05f64) {
-            let search = of_load(capacity, blur, start);
-            let [(low, _), (high, _)] = search.ends().unwrap();
-            prop_assert!(low <= capacity && capacity <= high, "{low} {high}");
-            // As narrow as requested, or as the uncertainty allows.
-            prop_assert!(high - low <= 0.011 * capacity + 2.2 * blur * capacity, "{low} {high}");
-            prop_assert!(search.tried.len() < 32);
         }
     }
 }

@@ -1,12 +1,12 @@
 //! How long a run is. A search says what it wants to see, and the scales of the model decide how long that takes.
 
-use crate::measure::topology::has_cache;
-use crate::measure::within_run::is_steady;
-use crate::trials::peak::at_peak;
-use crate::trials::pilot::fixed_warmup;
-use crate::trials::quantity::significant;
-use crate::trials::scales::{JOBS_PER_RUN, slowest_job};
+use crate::peak::at_peak;
+use crate::pilot::fixed_warmup;
+use crate::quantity::significant;
+use crate::scales::{JOBS_PER_RUN, slowest_job};
 use clock::Duration;
+use measure::topology::has_cache;
+use measure::within_run::is_steady;
 use model::{Model, Set, Source, Warmup};
 
 /// A steady run warms up for this share of its time, and one at a peak for at least so long.
@@ -26,14 +26,14 @@ const LIMITS_PER_RUN: f64 = 5.0;
 
 /// A run is measured from the end of its warm-up until its duration is over.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct Times {
-    pub(crate) warmup: Duration,
-    pub(crate) duration: Duration,
+pub struct Times {
+    pub warmup: Duration,
+    pub duration: Duration,
 }
 
 impl Times {
     /// The model's own times, with a warm-up that needs no run and so is the same for all choices.
-    pub(crate) fn of(model: &Model) -> Self {
+    pub fn of(model: &Model) -> Self {
         Self {
             warmup: fixed_warmup(model),
             duration: model.run.duration,
@@ -41,7 +41,7 @@ impl Times {
     }
 
     /// The model's own times, with the warm-up that another run has `found` in the place of `warmup: auto`.
-    pub(crate) fn with_found_warmup(model: &Model, found: Duration) -> Self {
+    pub fn with_found_warmup(model: &Model, found: Duration) -> Self {
         let mut times = Self::of(model);
         if model.run.warmup == Warmup::Auto {
             times.warmup = found.min(times.duration.mul_f64(0.5));
@@ -50,7 +50,7 @@ impl Times {
     }
 
     /// The times of a measurement or of a run that is repeated.
-    pub(crate) fn given(warmup: Duration, duration: Duration) -> Self {
+    pub fn given(warmup: Duration, duration: Duration) -> Self {
         Self { warmup, duration }
     }
 
@@ -77,7 +77,7 @@ impl Times {
     }
 
     /// A share of the model's run, for measuring utilizations.
-    pub(crate) fn share(model: &Model, share: f64) -> Self {
+    pub fn share(model: &Model, share: f64) -> Self {
         let duration = model.run.duration.mul_f64(share).max(shortest(model));
         Self {
             warmup: duration.mul_f64(WARMUP_SHARE),
@@ -86,7 +86,7 @@ impl Times {
     }
 
     /// The part of a run that gives a first idea of so many requests per second; `None` if the model changes over time.
-    pub(crate) fn short(model: &Model, rate: f64) -> Option<Self> {
+    pub fn short(model: &Model, rate: f64) -> Option<Self> {
         let whole = model.run.duration;
         let measured = Duration::from_secs_f64(SHORT_RUN_REQUESTS / rate);
         let measured = measured
@@ -101,14 +101,14 @@ impl Times {
 
     /// A longer run that shows a slight overload at this rate; `None` if the model's own has half of the requests for
     /// that, or changes over time.
-    pub(crate) fn for_overload(model: &Model, rate: f64) -> Option<Self> {
+    pub fn for_overload(model: &Model, rate: f64) -> Option<Self> {
         let needed = Duration::from_secs_f64((OVERLOAD_REQUESTS / rate).ceil());
         let is_short = is_steady(model) && model.run.duration < needed.mul_f64(0.5);
         is_short.then(|| Self::measuring(fixed_warmup(model), needed))
     }
 
     /// The same warm-up, with a multiple of the measured time.
-    pub(crate) fn longer(self, factor: f64) -> Self {
+    pub fn longer(self, factor: f64) -> Self {
         Self::measuring(self.warmup, self.measured().mul_f64(factor))
     }
 
@@ -116,19 +116,19 @@ impl Times {
         self.duration.saturating_sub(self.warmup)
     }
 
-    pub(crate) fn sets(self) -> [Set; 2] {
+    pub fn sets(self) -> [Set; 2] {
         Self::written(&self.warmup.to_string(), &self.duration.to_string())
     }
 
     /// Times that a user has written, which are checked with the model.
-    pub(crate) fn written(warmup: &str, duration: &str) -> [Set; 2] {
+    pub fn written(warmup: &str, duration: &str) -> [Set; 2] {
         [
             Set::new("run.duration", duration),
             Set::new("run.warmup", warmup),
         ]
     }
 
-    pub(crate) fn apply(self, model: &mut Model) {
+    pub fn apply(self, model: &mut Model) {
         (model.run.warmup, model.run.duration) = (Warmup::Fixed(self.warmup), self.duration);
     }
 }
@@ -139,14 +139,14 @@ pub(super) fn shortest(model: &Model) -> Duration {
 }
 
 /// The fewest seconds in which an SLO with a limit of so many seconds can be judged.
-pub(crate) fn to_judge(model: &Model, limit: f64) -> f64 {
+pub fn to_judge(model: &Model, limit: f64) -> f64 {
     BRIEF_SECONDS
         .0
         .max((LIMITS_PER_RUN * limit).min(model.run.duration.as_secs_f64()))
 }
 
 /// The seconds for which a steady load with so many events per second is measured briefly, times an `effort`.
-pub(crate) fn brief(model: &Model, events: f64, limit: f64, effort: f64) -> f64 {
+pub fn brief(model: &Model, events: f64, limit: f64, effort: f64) -> f64 {
     let paid = (BRIEF_EVENTS / events).min(BRIEF_SECONDS.1.max(model.run.duration.as_secs_f64()));
     significant(
         to_judge(model, limit)
@@ -157,7 +157,7 @@ pub(crate) fn brief(model: &Model, events: f64, limit: f64, effort: f64) -> f64 
 }
 
 /// The seconds that the batches of a model get; `None` without any. A day is long for its profile, and not for its batches.
-pub(crate) fn for_batches(model: &Model) -> Option<f64> {
+pub fn for_batches(model: &Model) -> Option<f64> {
     model
         .workloads
         .iter()

@@ -1,8 +1,8 @@
 //! The world of one replication of one variant. Every world of a study runs as such a trial.
 
-use crate::trials::memory_limit::MemoryShare;
-use crate::trials::progress::Progress;
-use crate::trials::run::Options;
+use crate::memory_limit::MemoryShare;
+use crate::progress::Progress;
+use crate::run::Options;
 use clock::Instant;
 use cluster::{Ended, Limits, Observer, World};
 use model::Model;

@@ -1,11 +1,11 @@
 //! What the tables of `compare` and `sweep` call a paired difference.
 
-use crate::record::keywords::keywords;
-use crate::record::unit::Better;
+use record::keywords;
+use record::unit::Better;
 use stats::Paired;
 
 /// With this probability, no interval and no verdict of a comparison is wrong.
-pub(crate) const CONFIDENCE: f64 = 0.95;
+pub const CONFIDENCE: f64 = 0.95;
 
 keywords! {
     /// The verdict on a difference.
@@ -29,12 +29,12 @@ keywords! {
 
 /// Whether the pairs count among the tests of a comparison. Those that never differ cannot give a false finding, and would
 /// only weaken the others.
-pub(crate) fn is_tested(pairs: &Paired) -> bool {
+pub fn is_tested(pairs: &Paired) -> bool {
     let difference = pairs.difference();
     difference.count() > 1 && (difference.mean(), difference.variance()) != (Some(0.0), Some(0.0))
 }
 
-pub(crate) fn verdict(better: Better, pairs: &Paired, p_adjusted: Option<f64>) -> Verdict {
+pub fn verdict(better: Better, pairs: &Paired, p_adjusted: Option<f64>) -> Verdict {
     let (Some(p), Some(mean)) = (p_adjusted, pairs.difference().mean()) else {
         return Verdict::Unknown;
     };

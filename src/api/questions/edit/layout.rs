@@ -8,7 +8,7 @@ const MAX_COLUMNS: usize = 64;
 
 /// The new text, in which the lines that the edit has added or restructured are unfolded if they are hard to read. A line
 /// in which only names and values changed keeps the layout that the user gave it.
-pub(crate) fn unfolded(old: &str, new: &str) -> String {
+pub fn unfolded(old: &str, new: &str) -> String {
     let [old_lines, new_lines] = [old, new].map(|text| BTreeSet::from_iter(text.lines()));
     let replaced = BTreeSet::from_iter(
         old_lines
@@ -115,33 +115,4 @@ fn means_the_same(one: &str, other: &str) -> bool {
     }
     let both = Document::new(one.to_owned()).zip(Document::new(other.to_owned()));
     both.is_some_and(|(one, other)| is_same(one.root(), other.root()))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn new_steps_are_unfolded_and_keep_their_comment_and_quotes() {
-        let new =
-            "a: {note: 'x, {y}: #', get: [{wait: 1s}, {parallel: [[{call: b}], []]}]}  # why\n";
-        let expected = "\
-a:  # why
-  note: 'x, {y}: #'
-  get:
-    - wait: 1s
-    - parallel:
-        - - call: b
-        - []
-";
-        assert_eq!(unfolded("", new), expected);
-    }
-
-    #[test]
-    fn a_new_value_and_a_line_within_brackets_keep_their_layout() {
-        let new = "a: {get: [{wait: 20s}]}\n";
-        assert_eq!(unfolded("a: {get: [{wait: 1s}]}\n", new), new);
-        let new = "a: {\n  get: [{wait: 1s}]\n  }\n";
-        assert_eq!(unfolded("", new), new);
-    }
 }

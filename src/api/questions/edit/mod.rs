@@ -3,7 +3,7 @@
 mod cache;
 mod drawing;
 mod entries;
-mod layout;
+pub mod layout;
 mod policy;
 mod rate_limit;
 mod references;

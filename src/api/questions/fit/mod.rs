@@ -1,6 +1,6 @@
 //! Finds unknown values of a model from measured figures.
 
-mod table;
+pub mod table;
 
 use crate::measured::{Quantile, REQUESTS, Step, Steps, TAIL_PROBABILITY, Traced, measurements};
 use crate::project::Input;

@@ -24,6 +24,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use std::io::{self, BufRead, Read};
 use std::path::{Path, PathBuf};
+use study::assumptions::untried_ranges;
 use study::assumptions::{Assumed, Ranges};
 use study::{Limits, TimeLimit};
 
@@ -317,7 +318,7 @@ impl Question for ImportRequest {
             let mut assumptions = None;
             if let Some(range) = &range {
                 model = range.written(&model);
-                assumptions = Ranges::untried(std::slice::from_ref(&assumed));
+                assumptions = untried_ranges(std::slice::from_ref(&assumed));
                 range.add_to(&mut assumptions, None, &loaded);
             }
 

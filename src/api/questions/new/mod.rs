@@ -1,6 +1,6 @@
 //! A commented model to start from, or a large synthetic one.
 
-mod alibaba;
+pub mod alibaba;
 mod yaml;
 
 use crate::request::request;

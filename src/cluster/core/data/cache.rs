@@ -49,7 +49,7 @@ struct CacheConfig {
 
 /// The result of a lookup.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Lookup {
+pub enum Lookup {
     Hit {
         /// It is the first hit since the entry has expired, which is to be refreshed.
         has_expired: bool,
@@ -72,7 +72,7 @@ enum Content {
 
 /// What one cache holds.
 #[derive(Debug, Default)]
-struct Contents {
+pub struct Contents {
     /// Lookups since the start.
     lookups: u32,
     was_flushed: bool,
@@ -80,7 +80,7 @@ struct Contents {
     /// By key: what its entry holds, if any cache of the model holds records.
     records: OrderedMap<u32, Vec<CachedRecord>>,
     /// The numbers of uses with their keys, the oldest first. Only the last use of an entry counts.
-    used: VecDeque<(u64, u32)>,
+    pub used: VecDeque<(u64, u32)>,
     uses: u64,
     /// The keys below this one were there when the run began. Each gets an entry when it is first used; until then they
     /// are the least recently used, the highest first.
@@ -338,7 +338,7 @@ impl Contents {
         }
     }
 
-    fn find(&mut self, now: Instant, key: u32, ttl: Duration, grace: Duration) -> Lookup {
+    pub fn find(&mut self, now: Instant, key: u32, ttl: Duration, grace: Duration) -> Lookup {
         let Some(entry) = self.entries.get_mut(&key) else {
             return Lookup::Miss;
         };
@@ -361,7 +361,7 @@ impl Contents {
         hit
     }
 
-    fn put(
+    pub fn put(
         &mut self,
         key: u32,
         stored: Instant,
@@ -415,70 +415,5 @@ impl Contents {
             (self.used)
                 .retain(|(used, key)| entries.get(key).is_some_and(|entry| entry.used == *used));
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn at(seconds: u64) -> Instant {
-        Instant::ZERO + Duration::from_secs(seconds)
-    }
-
-    impl Contents {
-        fn has(&mut self, now: Instant, key: u32) -> bool {
-            self.find(now, key, Duration::from_secs(10), Duration::ZERO) != Lookup::Miss
-        }
-    }
-
-    #[test]
-    fn the_least_recently_used_leaves_first() {
-        let mut contents = Contents::default();
-        for key in [1, 2] {
-            contents.put(key, at(0), 1.0, 2, false);
-        }
-        assert!(contents.has(at(0), 1));
-        contents.put(3, at(0), 1.0, 2, false);
-        let found = [1, 2, 3].map(|key| contents.has(at(0), key));
-        assert_eq!(found, [true, false, true]);
-    }
-
-    #[test]
-    fn an_entry_lives_for_its_time_and_is_there_once() {
-        let mut contents = Contents::default();
-        contents.put(1, at(0), 1.0, 2, false);
-        assert!(contents.has(at(9), 1));
-        assert!(!contents.has(at(10), 1));
-        assert!(!contents.has(at(9), 1));
-        contents.put(1, at(10), 1.0, 2, false);
-        contents.put(1, at(20), 1.0, 2, false);
-        contents.put(2, at(20), 1.0, 2, false);
-        assert!(contents.has(at(25), 1) && contents.has(at(25), 2));
-    }
-
-    /// Compared with a list of the keys in the order of their last use.
-    #[test]
-    fn it_matches_an_lru_list_in_bounded_memory() {
-        let (mut contents, mut list) = (Contents::default(), Vec::new());
-        let mut bits = engine::Stream::new(1);
-        for _ in 0..5_000 {
-            let key = bits.below(24);
-            assert_eq!(contents.has(at(0), key), list.contains(&key));
-            if !list.contains(&key) {
-                contents.put(key, at(0), 1.0, 20, false);
-            }
-            list.retain(|&other| other != key);
-            list.insert(0, key);
-            list.truncate(20);
-            assert!(contents.used.len() <= 4 * 21);
-        }
-    }
-
-    #[test]
-    fn a_cache_of_capacity_zero_keeps_nothing() {
-        let mut contents = Contents::default();
-        contents.put(1, at(0), 1.0, 0, false);
-        assert!(!contents.has(at(0), 1));
     }
 }

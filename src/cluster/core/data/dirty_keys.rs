@@ -10,23 +10,23 @@ use smallvec::SmallVec;
 
 /// A change by an unfinished saga.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(crate) struct DirtyWrite {
-    pub(crate) txn: Txn,
+pub struct DirtyWrite {
+    pub txn: Txn,
     /// The number of its step, and when that began: they identify the transaction in reports.
-    pub(crate) step: u32,
-    pub(crate) started: Instant,
+    pub step: u32,
+    pub started: Instant,
 }
 
 /// The dirty keys of all services.
 #[derive(Debug)]
-pub(crate) struct DirtyKeys {
+pub struct DirtyKeys {
     /// By service and key: the sagas that have changed it, the latest last. Unchanged keys have no entry.
     keys: Vec<OrderedMap<u32, SmallVec<DirtyWrite, 1>>>,
     count: usize,
 }
 
 impl DirtyKeys {
-    pub(in crate::core) fn new(services: usize) -> Self {
+    pub fn new(services: usize) -> Self {
         Self {
             keys: vec![OrderedMap::new(); services],
             count: 0,
@@ -34,14 +34,14 @@ impl DirtyKeys {
     }
 
     /// A saga has changed a key. It may do so more than once.
-    pub(crate) fn insert(&mut self, service: u32, key: u32, write: DirtyWrite) {
+    pub fn insert(&mut self, service: u32, key: u32, write: DirtyWrite) {
         let dirty = self.keys[service as usize].get_or_default(key);
         dirty.push(write);
         self.count += 1;
     }
 
     /// A change of a saga is undone, or final.
-    pub(crate) fn remove(&mut self, service: u32, key: u32, txn: Txn) {
+    pub fn remove(&mut self, service: u32, key: u32, txn: Txn) {
         let keys = &mut self.keys[service as usize];
         let Some(dirty) = keys.get_mut(&key) else {
             return;
@@ -56,18 +56,18 @@ impl DirtyKeys {
     }
 
     #[inline]
-    pub(crate) fn is_empty(&self) -> bool {
+    pub fn is_empty(&self) -> bool {
         self.count == 0
     }
 
     /// The change that a reader of a key sees: the latest, except for that of its `own` transaction.
-    pub(crate) fn visible(&self, service: u32, key: u32, own: Option<Txn>) -> Option<DirtyWrite> {
+    pub fn visible(&self, service: u32, key: u32, own: Option<Txn>) -> Option<DirtyWrite> {
         let dirty = self.keys[service as usize].get(&key)?;
         dirty.iter().rfind(|write| Some(write.txn) != own).copied()
     }
 
     /// All dirty writes of a service, by key.
-    pub(crate) fn of(&self, service: usize) -> impl Iterator<Item = (u32, Txn)> {
+    pub fn of(&self, service: usize) -> impl Iterator<Item = (u32, Txn)> {
         let keys = self.keys[service].iter();
         keys.flat_map(|(&key, dirty)| dirty.iter().map(move |write| (key, write.txn)))
     }
@@ -91,46 +91,5 @@ impl Core {
             let fact = TransactionFact::Anomaly;
             self.reporter.transaction(step, started, fact);
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn write(txn: u64) -> DirtyWrite {
-        DirtyWrite {
-            txn: Txn(txn),
-            step: 0,
-            started: Instant::ZERO,
-        }
-    }
-
-    #[test]
-    fn the_latest_change_of_another_is_seen() {
-        let mut dirty = DirtyKeys::new(1);
-        let [a, b] = [write(1), write(2)];
-        assert_eq!(dirty.visible(0, 7, None), None);
-        dirty.insert(0, 7, a);
-        dirty.insert(0, 7, b);
-        assert_eq!(dirty.visible(0, 7, None), Some(b));
-        assert_eq!(dirty.visible(0, 7, Some(b.txn)), Some(a));
-        assert_eq!(dirty.visible(0, 8, None), None);
-        dirty.remove(0, 7, b.txn);
-        assert_eq!(dirty.visible(0, 7, Some(a.txn)), None);
-    }
-
-    #[test]
-    fn each_change_is_cleared_by_itself() {
-        let mut dirty = DirtyKeys::new(1);
-        let a = write(1);
-        dirty.insert(0, 7, a);
-        dirty.insert(0, 7, a);
-        dirty.remove(0, 7, a.txn);
-        assert_eq!(dirty.visible(0, 7, None), Some(a));
-        dirty.remove(0, 7, a.txn);
-        dirty.remove(0, 7, a.txn);
-        assert!(dirty.is_empty());
-        assert_eq!(dirty.of(0).count(), 0);
     }
 }

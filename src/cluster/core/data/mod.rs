@@ -2,15 +2,15 @@
 //! up entries of caches. None of this is work; the model adds a `compute` step for its cost. A read at the owner by
 //! another service is an ordinary call by the time it gets here ([`Model::with_reads_as_calls`]).
 
-mod cache;
+pub mod cache;
 mod cached_reads;
 mod coalescing;
 pub(super) mod compensations;
-pub(super) mod dirty_keys;
-pub(super) mod orders;
-pub(super) mod read_replicas;
+pub mod dirty_keys;
+pub mod orders;
+pub mod read_replicas;
 mod replica_reads;
-pub(super) mod store;
+pub mod store;
 pub(super) mod writes;
 
 use crate::core::{CacheKey, Core, Op, Pc, Program, TaskId};

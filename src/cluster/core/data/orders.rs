@@ -83,7 +83,7 @@ pub struct PlacedOrder {
 
 /// One effect of one order.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct Effect {
+pub struct Effect {
     order: OrderId,
     number: u8,
 }
@@ -93,21 +93,21 @@ const FIRST_COMPENSATION: u32 = 1 << 31;
 
 /// All orders of a run.
 #[derive(Debug)]
-pub(crate) struct Orders {
+pub struct Orders {
     /// The workload whose requests they are; the number of none where the model follows no orders.
-    workload: u32,
+    pub workload: u32,
     /// By table: the number of the effect.
-    numbers: Vec<Option<u8>>,
-    effects: usize,
-    orders: Table<OrderId, Order>,
+    pub numbers: Vec<Option<u8>>,
+    pub effects: usize,
+    pub orders: Table<OrderId, Order>,
     /// By order and effect.
-    counts: Vec<EffectCount>,
+    pub counts: Vec<EffectCount>,
     /// From [`FIRST_COMPENSATION`] on: the order of each, and the effects that its requests take back.
-    compensations: Vec<(OrderId, Effects)>,
+    pub compensations: Vec<(OrderId, Effects)>,
 }
 
 #[derive(Clone, Copy, Debug)]
-struct Order {
+pub struct Order {
     answer: ClientAnswer,
     /// Whether one of its effects was undone.
     undone: bool,
@@ -127,7 +127,7 @@ enum ClientAnswer {
 
 /// How often an effect is there.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Debug)]
-struct EffectCount {
+pub struct EffectCount {
     correct: u32,
     corrupt: u32,
 }
@@ -144,7 +144,7 @@ impl EffectCount {
 
 /// What still happens for an order.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Activity {
+pub enum Activity {
     None,
     InProgress,
     /// A transaction has aborted, and will never be undone.
@@ -178,7 +178,7 @@ impl Orders {
 
     /// A new order.
     #[cold]
-    pub(crate) fn begin(&mut self, now: Instant) -> OrderId {
+    pub fn begin(&mut self, now: Instant) -> OrderId {
         let order = self.orders.push(Order {
             answer: ClientAnswer::None,
             undone: false,
@@ -193,7 +193,7 @@ impl Orders {
 
     /// The client has an answer, or has given up.
     #[cold]
-    pub(crate) fn client_answered(&mut self, order: OrderId, outcome: Outcome) {
+    pub fn client_answered(&mut self, order: OrderId, outcome: Outcome) {
         self.orders[order].answer = if outcome.is_success() {
             ClientAnswer::Success
         } else {
@@ -202,7 +202,7 @@ impl Orders {
     }
 
     /// The effect that a write of a table has for an order. The writes of a compensation have none.
-    pub(super) fn effect(&self, order: OrderId, table: u32) -> Option<Effect> {
+    pub fn effect(&self, order: OrderId, table: u32) -> Option<Effect> {
         let number = *self.numbers.get(table as usize)?;
         (order.index() < self.orders.len()).then_some(Effect {
             order,
@@ -243,7 +243,7 @@ impl Orders {
     }
 
     /// A store has an effect once more.
-    pub(super) fn add(&mut self, now: Instant, effect: Effect, is_corrupt: bool) {
+    pub fn add(&mut self, now: Instant, effect: Effect, is_corrupt: bool) {
         if !self.exists(effect) {
             let order = &mut self.orders[effect.order];
             order.advanced = now.max(order.advanced);
@@ -252,7 +252,7 @@ impl Orders {
     }
 
     /// A store has it once less.
-    pub(in crate::core) fn undo(&mut self, effect: Effect, is_corrupt: bool) {
+    pub fn undo(&mut self, effect: Effect, is_corrupt: bool) {
         self.rolled_back(effect);
         let count = self.count(effect).of(is_corrupt);
         *count = count.saturating_sub(1);
@@ -288,7 +288,7 @@ impl Orders {
         !self.counts(id).contains(&EffectCount::default())
     }
 
-    fn state(&self, id: OrderId, activity: Activity) -> OrderState {
+    pub fn state(&self, id: OrderId, activity: Activity) -> OrderState {
         let (order, counts) = (self.orders[id], self.counts(id));
         let times = |count: &EffectCount| count.correct + count.corrupt;
         let has_aborted = !order.has_committed.unwrap_or(activity != Activity::Stuck);
@@ -398,86 +398,5 @@ impl Core {
         let here = calls.chain(working).map(|origin| origin.order);
         here.chain(elsewhere)
             .map(|id| self.data.orders.order_of(id))
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    const NOW: Instant = Instant::ZERO;
-    const FIRST: OrderId = OrderId::new(0);
-
-    fn orders() -> Orders {
-        let mut orders = Orders {
-            workload: 0,
-            numbers: vec![Some(0), None, Some(1)],
-            effects: 2,
-            orders: Table::new(),
-            counts: Vec::new(),
-            compensations: Vec::new(),
-        };
-        orders.begin(NOW);
-        orders
-    }
-
-    /// What is done to the effects of the first order, then what its client is told.
-    fn state(done: impl FnOnce(&mut Orders, [Effect; 2]), answer: Outcome) -> OrderState {
-        let mut orders = orders();
-        let effect = |table| orders.effect(FIRST, table).expect("an effect");
-        let effects = [effect(0), effect(2)];
-        done(&mut orders, effects);
-        orders.client_answered(FIRST, answer);
-        orders.state(FIRST, Activity::None)
-    }
-
-    #[test]
-    fn the_state_follows_from_effects_and_from_what_the_client_was_told() {
-        use OrderState::*;
-        let (well, badly) = (Outcome::Success, Outcome::Timeout);
-        let whole = |orders: &mut Orders, [a, b]: [Effect; 2]| {
-            orders.add(NOW, a, false);
-            orders.add(NOW, b, false);
-        };
-        assert_eq!(state(whole, well), Confirmed);
-        assert_eq!(state(whole, badly), Unacknowledged);
-        let half = |orders: &mut Orders, [a, _]: [Effect; 2]| orders.add(NOW, a, false);
-        assert_eq!(state(half, well), Lost);
-        assert_eq!(state(half, badly), Stuck);
-        let none = |_: &mut Orders, _: [Effect; 2]| {};
-        assert_eq!(state(none, well), Lost);
-        assert_eq!(state(none, badly), Refused);
-        let undone = |orders: &mut Orders, [a, _]: [Effect; 2]| {
-            orders.add(NOW, a, false);
-            orders.undo(a, false);
-        };
-        assert_eq!(state(undone, badly), Compensated);
-        assert_eq!(state(undone, well), Lost);
-        let twice = |orders: &mut Orders, [a, b]: [Effect; 2]| {
-            orders.add(NOW, a, false);
-            orders.add(NOW, a, true);
-            orders.add(NOW, b, false);
-        };
-        assert_eq!(state(twice, well), Duplicated);
-        let wrong = |orders: &mut Orders, [a, b]: [Effect; 2]| {
-            orders.add(NOW, a, true);
-            orders.add(NOW, b, false);
-        };
-        assert_eq!(state(wrong, well), Corrupt);
-        let mended = |orders: &mut Orders, [a, b]: [Effect; 2]| {
-            orders.add(NOW, a, true);
-            orders.add(NOW, b, false);
-            orders.undo(a, true);
-            orders.add(NOW, a, false);
-        };
-        assert_eq!(state(mended, well), Confirmed);
-    }
-
-    #[test]
-    fn while_anything_is_under_way_an_order_is_open() {
-        let mut orders = orders();
-        assert_eq!(orders.state(FIRST, Activity::None), OrderState::Open);
-        orders.client_answered(FIRST, Outcome::Success);
-        assert_eq!(orders.state(FIRST, Activity::InProgress), OrderState::Open);
     }
 }

@@ -46,15 +46,15 @@ struct ReadReplica {
 
 /// The writes of a record on their way to a replica.
 #[derive(Debug, Default)]
-struct ReplicaRecord {
+pub struct ReplicaRecord {
     /// The version that the owner has.
     latest: u64,
     /// The oldest first, which is also the order of their arrivals.
-    writes: VecDeque<ShippedWrite>,
+    pub writes: VecDeque<ShippedWrite>,
 }
 
 #[derive(Clone, Copy, Debug)]
-struct ShippedWrite {
+pub struct ShippedWrite {
     /// The version that it replaces.
     replaces: u64,
     made: Instant,
@@ -64,14 +64,14 @@ struct ShippedWrite {
 
 /// What a read finds.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub(crate) struct Found {
-    pub(crate) version: u64,
+pub struct Found {
+    pub version: u64,
     /// When the first write was made that it misses.
-    pub(crate) overwritten: Option<Instant>,
+    pub overwritten: Option<Instant>,
 }
 
 impl ReplicaRecord {
-    fn ship(&mut self, version: u64, made: Instant, arrives: Instant) {
+    pub fn ship(&mut self, version: u64, made: Instant, arrives: Instant) {
         self.arrive_by(arrives);
         let replaces = std::mem::replace(&mut self.latest, version);
         // Writes that wait behind a cut arrive together, so the first stands for all.
@@ -85,7 +85,7 @@ impl ReplicaRecord {
     }
 
     /// A message brings all writes that are still on their way.
-    fn arrive_by(&mut self, time: Instant) {
+    pub fn arrive_by(&mut self, time: Instant) {
         let newest_first = self.writes.iter_mut().rev();
         for write in newest_first.take_while(|write| write.arrives > time) {
             write.arrives = time;
@@ -99,7 +99,7 @@ impl ReplicaRecord {
         }
     }
 
-    fn read(&self, now: Instant, lag: Duration) -> Found {
+    pub fn read(&self, now: Instant, lag: Duration) -> Found {
         let applied = self.writes.partition_point(|it| it.arrives + lag <= now);
         let missed = self.writes.get(applied);
         Found {
@@ -234,45 +234,5 @@ impl Core {
             self.now + self.latency_between(from, replica.location, key)
         });
         arrivals.collect()
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    const LAG: Duration = Duration::from_nanos(10);
-
-    fn at(nanos: u64) -> Instant {
-        Instant::from_nanos(nanos)
-    }
-
-    fn found(version: u64, overwritten: Option<u64>) -> Found {
-        Found {
-            version,
-            overwritten: overwritten.map(at),
-        }
-    }
-
-    #[test]
-    fn a_replica_has_a_write_after_its_lag() {
-        let mut record = ReplicaRecord::default();
-        record.ship(1, at(100), at(100));
-        record.ship(2, at(104), at(104));
-        assert_eq!(record.read(at(105), LAG), found(0, Some(100)));
-        assert_eq!(record.read(at(110), LAG), found(1, Some(104)));
-        assert_eq!(record.read(at(114), LAG), found(2, None));
-    }
-
-    #[test]
-    fn writes_behind_a_cut_take_no_room_and_arrive_together() {
-        let mut record = ReplicaRecord::default();
-        for version in 1..=100 {
-            record.ship(version, at(version), Instant::NEVER);
-        }
-        assert_eq!(record.writes.len(), 1);
-        record.arrive_by(at(500));
-        assert_eq!(record.read(at(509), LAG), found(0, Some(1)));
-        assert_eq!(record.read(at(510), LAG), found(100, None));
     }
 }

@@ -10,18 +10,18 @@ use model::{Model, Snapshot};
 use protocol::ordered_map::OrderedMap;
 
 /// A table, counted over all stores, and a key.
-pub(crate) type Record = (u32, u32);
+pub type Record = (u32, u32);
 
 /// One run of a handler: the slot of its root task, and its unique key.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct RequestId {
-    pub(crate) slot: TaskId,
-    pub(crate) key: u64,
+pub struct RequestId {
+    pub slot: TaskId,
+    pub key: u64,
 }
 
 /// All records, and the versions that running handlers have read.
 #[derive(Debug, Default)]
-pub(crate) struct Stores {
+pub struct Stores {
     /// Records that were never written have version 0, and no entry.
     versions: OrderedMap<Record, u64>,
     /// By slot of the handler.
@@ -46,23 +46,23 @@ struct UndoLog {
 
 /// The snapshots of a store, and what was written since the newest.
 #[derive(Clone, Copy, Debug)]
-struct Snapshots {
-    config: Snapshot,
+pub struct Snapshots {
+    pub config: Snapshot,
     /// The number of snapshots before the last write.
-    taken: u64,
+    pub taken: u64,
     /// Writes since the newest one of these.
-    since: u64,
+    pub since: u64,
     /// Writes that were in no snapshot when the log began to be kept.
-    before: u64,
+    pub before: u64,
 }
 
 impl Snapshots {
     /// The number of snapshots up to an instant.
-    fn taken_at(&self, at: Instant) -> u64 {
+    pub fn taken_at(&self, at: Instant) -> u64 {
         at.since(Instant::ZERO).as_nanos() / self.config.every.as_nanos()
     }
 
-    fn count_write(&mut self, at: Instant) {
+    pub fn count_write(&mut self, at: Instant) {
         let taken = self.taken_at(at);
         if taken > self.taken {
             (self.taken, self.since) = (taken, 0);
@@ -70,7 +70,7 @@ impl Snapshots {
         self.since += 1;
     }
 
-    fn freeze(&mut self, at: Instant) {
+    pub fn freeze(&mut self, at: Instant) {
         self.before = if self.taken_at(at) > self.taken {
             0
         } else {
@@ -213,7 +213,7 @@ impl Stores {
 
     /// Writes a record; returns `false` if it must be unchanged since the handler has read it, and is not. A
     /// handler that has not read it has nothing to compare, and writes.
-    pub(crate) fn write(&mut self, request: RequestId, record: Record, if_unchanged: bool) -> bool {
+    pub fn write(&mut self, request: RequestId, record: Record, if_unchanged: bool) -> bool {
         let version = self.version(record);
         let seen = self.read_set(request);
         let seen = seen.iter_mut().find(|(table, _)| *table == record.0);
@@ -241,7 +241,7 @@ impl Stores {
     }
 
     /// A handler has read a version of a record.
-    pub(crate) fn record_read(&mut self, request: RequestId, table: u32, version: u64) {
+    pub fn record_read(&mut self, request: RequestId, table: u32, version: u64) {
         let seen = self.read_set(request);
         match seen.iter_mut().find(|(known, _)| *known == table) {
             Some((_, before)) => *before = version,
@@ -258,7 +258,7 @@ impl Stores {
     }
 
     /// How often a record was written.
-    pub(crate) fn version(&self, record: Record) -> u64 {
+    pub fn version(&self, record: Record) -> u64 {
         self.versions.get(&record).copied().unwrap_or(0)
     }
 
@@ -282,88 +282,5 @@ fn snapshots(store: &model::Store) -> Snapshots {
         taken: 0,
         since: 0,
         before: 0,
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_restore_applies_what_no_snapshot_has() {
-        let at = |seconds| Instant::ZERO + Duration::from_secs(seconds);
-        let mut store = Snapshots {
-            config: Snapshot {
-                every: Duration::from_secs(10),
-                apply: Duration::ZERO,
-            },
-            taken: 0,
-            since: 0,
-            before: 0,
-        };
-        for second in [3, 7, 12, 14, 19] {
-            store.count_write(at(second));
-        }
-        store.freeze(at(19));
-        assert_eq!(store.before, 3);
-        store.freeze(at(20));
-        assert_eq!(store.before, 0);
-        store.config.every = Duration::MAX;
-        assert_eq!(store.taken_at(at(100)), 0);
-    }
-
-    impl Stores {
-        fn read(&mut self, request: RequestId, record: Record) {
-            self.record_read(request, record.0, self.version(record));
-        }
-    }
-
-    const A: RequestId = RequestId {
-        slot: TaskId::new(0),
-        key: 7,
-    };
-    const B: RequestId = RequestId {
-        slot: TaskId::new(1),
-        key: 8,
-    };
-
-    #[test]
-    fn a_write_of_another_since_the_read_is_a_conflict() {
-        let mut stores = Stores::default();
-        stores.read(A, (0, 5));
-        stores.read(B, (0, 5));
-        assert!(stores.write(A, (0, 5), true));
-        assert!(!stores.write(B, (0, 5), true));
-        // After another read it may write.
-        stores.read(B, (0, 5));
-        assert!(stores.write(B, (0, 5), true));
-    }
-
-    #[test]
-    fn other_tables_keys_and_ones_own_writes_are_no_conflict() {
-        let mut stores = Stores::default();
-        stores.read(A, (0, 5));
-        assert!(stores.write(B, (0, 6), false));
-        assert!(stores.write(B, (1, 5), false));
-        assert!(stores.write(A, (0, 5), true));
-        assert!(stores.write(A, (0, 5), true));
-    }
-
-    #[test]
-    fn a_write_without_a_condition_does_not_hide_that_of_another() {
-        let mut stores = Stores::default();
-        stores.read(A, (0, 5));
-        assert!(stores.write(B, (0, 5), false));
-        assert!(stores.write(A, (0, 5), false));
-        assert!(!stores.write(A, (0, 5), true));
-    }
-
-    #[test]
-    fn the_next_handler_in_a_slot_has_read_nothing() {
-        let mut stores = Stores::default();
-        stores.read(A, (0, 0));
-        assert!(stores.write(B, (0, 0), false));
-        let next = RequestId { key: 9, ..A };
-        assert!(stores.write(next, (0, 0), true));
     }
 }

@@ -22,7 +22,7 @@ struct Write {
 
 /// The write of an entry in the log of a replicated service.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct ReplicatedWrite {
+pub struct ReplicatedWrite {
     write: Write,
     /// The key of the handler, if that has a local transaction.
     local: Option<u64>,

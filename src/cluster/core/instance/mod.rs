@@ -18,7 +18,7 @@ pub(super) mod held;
 pub(super) mod identity;
 pub(super) mod meter;
 pub(super) mod pool;
-mod processor_sharing;
+pub mod processor_sharing;
 pub(super) mod pushes;
 mod quota;
 mod read_only;

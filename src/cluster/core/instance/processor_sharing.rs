@@ -18,7 +18,7 @@ use std::collections::BinaryHeap;
 
 /// The jobs of one instance.
 #[derive(Debug)]
-pub(crate) struct ProcessorSharing {
+pub struct ProcessorSharing {
     /// The average number of cores.
     cores: f64,
     /// The number of cores that can work at the same time: more than `cores` if a quota limits them.
@@ -44,7 +44,7 @@ pub(crate) struct ProcessorSharing {
     /// The number of jobs.
     count: u32,
     /// The ends of all jobs. Those of removed jobs stay for a while, but are never on top.
-    ends: BinaryHeap<Reverse<VirtualEnd>>,
+    pub ends: BinaryHeap<Reverse<VirtualEnd>>,
     started: u64,
     /// The busy cores, the cores per job, and the service per job and nanosecond: see [`Self::update_rates`].
     working: f64,
@@ -54,10 +54,10 @@ pub(crate) struct ProcessorSharing {
 
 /// A job that is over.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct EndedWork {
-    pub(crate) task: TaskId,
+pub struct EndedWork {
+    pub task: TaskId,
     /// Core time since its start.
-    pub(crate) used: Duration,
+    pub used: Duration,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -71,7 +71,7 @@ struct Work {
 
 /// The order of jobs: by their end in virtual time, then by their start.
 #[derive(Clone, Copy, Debug)]
-struct VirtualEnd {
+pub struct VirtualEnd {
     at: f64,
     number: u64,
     job: ShareId,
@@ -79,8 +79,6 @@ struct VirtualEnd {
 
 impl Ord for VirtualEnd {
     fn cmp(&self, other: &Self) -> std::cmp::Ordering {
-        #[cfg(test)]
-        tests::COMPARED.with(|count| count.set(count.get() + 1));
         // The bits of positive numbers have their order.
         (self.at.to_bits(), self.number).cmp(&(other.at.to_bits(), other.number))
     }
@@ -123,7 +121,7 @@ impl ProcessorSharing {
         Some(Box::new(sharing))
     }
 
-    fn new(cores: f64) -> Self {
+    pub fn new(cores: f64) -> Self {
         Self {
             cores,
             max_parallel: cores,
@@ -157,7 +155,7 @@ impl ProcessorSharing {
     }
 
     /// The number of busy cores, in parts.
-    pub(crate) fn busy(&self) -> u32 {
+    pub fn busy(&self) -> u32 {
         rounded(self.working * self.parts) as u32
     }
 
@@ -234,7 +232,7 @@ impl ProcessorSharing {
     }
 
     /// The number of jobs.
-    pub(crate) fn len(&self) -> usize {
+    pub fn len(&self) -> usize {
         self.count as usize
     }
 
@@ -292,7 +290,7 @@ impl ProcessorSharing {
 
     /// A job starts; returns its number here.
     #[inline(always)]
-    pub(crate) fn add(&mut self, now: Instant, task: TaskId, demand: Duration) -> ShareId {
+    pub fn add(&mut self, now: Instant, task: TaskId, demand: Duration) -> ShareId {
         self.advance(now);
         if let Some(quota) = &mut self.quota {
             quota.begin(now);
@@ -326,7 +324,7 @@ impl ProcessorSharing {
 
     /// When the next job ends, or a quota changes how fast jobs run; `None`: never.
     #[inline(always)]
-    pub(crate) fn due(&self) -> Option<Instant> {
+    pub fn due(&self) -> Option<Instant> {
         let need = self.next_need()?;
         let done =
             (self.rate > 0.0).then(|| self.at + Duration::from_nanos(rounded(need / self.rate)));
@@ -341,7 +339,7 @@ impl ProcessorSharing {
 
     /// Handles the event of [`Self::due`]: removes the job that has ended, or stops all if the quota is used up.
     #[inline(always)]
-    pub(crate) fn finish(&mut self, now: Instant) -> Option<EndedWork> {
+    pub fn finish(&mut self, now: Instant) -> Option<EndedWork> {
         self.advance(now);
         let (using, need) = (self.running(), self.next_need()?);
         // Times are whole nanoseconds, so that this much may be left of a finished job.
@@ -366,7 +364,7 @@ impl ProcessorSharing {
     }
 
     /// Removes the unfinished job of a task; `None` if it is finished.
-    pub(crate) fn remove(&mut self, now: Instant, task: TaskId, job: ShareId) -> Option<EndedWork> {
+    pub fn remove(&mut self, now: Instant, task: TaskId, job: ShareId) -> Option<EndedWork> {
         self.advance(now);
         self.contains(task, job).then(|| self.close(job))
     }
@@ -417,130 +415,9 @@ impl ProcessorSharing {
     }
 
     /// 0 pauses all jobs.
-    pub(crate) fn set_speed(&mut self, now: Instant, speed: f64) {
+    pub fn set_speed(&mut self, now: Instant, speed: f64) {
         self.advance(now);
         self.speed = speed;
         self.update_rates();
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use std::cell::Cell;
-
-    thread_local! {
-        /// How often two jobs were compared.
-        pub(super) static COMPARED: Cell<u64> = const { Cell::new(0) };
-    }
-
-    fn at(ns: u64) -> Instant {
-        Instant::from_nanos(ns)
-    }
-
-    /// A job of 100 ns starts.
-    fn add(sharing: &mut ProcessorSharing, ns: u64, task: u32) -> ShareId {
-        sharing.add(at(ns), task.into(), Duration::from_nanos(100))
-    }
-
-    /// The task whose job ends, and how much core time it used.
-    fn finish(sharing: &mut ProcessorSharing, ns: u64) -> Option<(u32, u64)> {
-        let ended = sharing.finish(at(ns))?;
-        Some((ended.task.into(), ended.used.as_nanos()))
-    }
-
-    #[test]
-    fn the_time_of_cores_counts_whatever_their_speed() {
-        let mut sharing = ProcessorSharing::new(1.0);
-        add(&mut sharing, 0, 1);
-        add(&mut sharing, 0, 2);
-        sharing.set_speed(at(160), 0.5);
-        // 80 each by 160; 20 each at a quarter of the speed: 80 more. Half a core all the time.
-        assert_eq!(sharing.due(), Some(at(240)));
-        assert_eq!(finish(&mut sharing, 240), Some((1, 120)));
-        assert_eq!(finish(&mut sharing, 240), Some((2, 120)));
-    }
-
-    #[test]
-    fn two_jobs_on_one_core_run_at_half_speed() {
-        let mut sharing = ProcessorSharing::new(1.0);
-        add(&mut sharing, 0, 1);
-        add(&mut sharing, 50, 2);
-        // Job 1 has 50 left, at half speed: done at 150; job 2 then has 50 left: done at 200.
-        assert_eq!(sharing.due(), Some(at(150)));
-        assert_eq!(finish(&mut sharing, 150), Some((1, 100)));
-        assert_eq!(sharing.due(), Some(at(200)));
-        assert_eq!(finish(&mut sharing, 200), Some((2, 100)));
-        assert_eq!(sharing.due(), None);
-    }
-
-    #[test]
-    fn jobs_beyond_the_cores_share_them_and_a_pause_adds_its_length() {
-        let mut sharing = ProcessorSharing::new(2.0);
-        for task in 0..4 {
-            add(&mut sharing, 0, task);
-        }
-        assert_eq!(sharing.busy(), 2);
-        assert_eq!(sharing.due(), Some(at(200)));
-        sharing.set_speed(at(100), 0.0);
-        assert_eq!(sharing.due(), None);
-        sharing.set_speed(at(1000), 1.0);
-        assert_eq!(sharing.due(), Some(at(1100)));
-    }
-
-    #[test]
-    fn a_cancelled_job_leaves_its_share_to_the_others() {
-        let mut sharing = ProcessorSharing::new(1.0);
-        let jobs = [1, 2, 3].map(|task| add(&mut sharing, 0, task));
-        // 20 each by 60. Then two share the core: 80 more each take 160.
-        let used = Duration::from_nanos(20);
-        let left = sharing.remove(at(60), TaskId::new(1), jobs[0]);
-        assert_eq!(
-            left,
-            Some(EndedWork {
-                task: TaskId::new(1),
-                used,
-            })
-        );
-        assert_eq!(sharing.remove(at(60), TaskId::new(1), jobs[0]), None);
-        assert_eq!((sharing.len(), sharing.due()), (2, Some(at(220))));
-        assert_eq!(finish(&mut sharing, 220), Some((2, 100)));
-        assert_eq!(finish(&mut sharing, 220), Some((3, 100)));
-    }
-
-    #[test]
-    fn jobs_that_leave_early_leave_nothing_behind() {
-        let mut sharing = ProcessorSharing::new(1.0);
-        add(&mut sharing, 0, 0);
-        for task in 1..1000 {
-            let job = add(&mut sharing, 0, task);
-            sharing.remove(at(0), task.into(), job);
-            assert!(sharing.ends.len() <= 2);
-        }
-        assert_eq!(finish(&mut sharing, 100), Some((0, 100)));
-        assert_eq!(sharing.due(), None);
-    }
-
-    /// In an overload whose callers give up, nearly every job leaves early.
-    #[test]
-    fn the_effort_for_a_job_does_not_grow_with_their_number() {
-        let effort = |count: u64| {
-            let mut sharing = ProcessorSharing::new(1.0);
-            COMPARED.set(0);
-            let hour = Duration::from_secs(3600);
-            let tasks = 0..count as u32;
-            let jobs = tasks.map(|task| {
-                let (now, task) = (at(task.into()), task.into());
-                (task, sharing.add(now, task, hour))
-            });
-            for (task, job) in jobs.collect::<Vec<_>>() {
-                sharing.remove(at(count), task, job);
-            }
-            assert_eq!(sharing.len(), 0);
-            COMPARED.get() / count
-        };
-        // Searches take a time that grows with the logarithm: 5/3 as long in a crowd of 100,000 as in
-        // one of 1,000. A look at every job would take 100 times as long.
-        assert!(effort(100_000) < 3 * effort(1_000));
     }
 }

@@ -11,13 +11,13 @@ use clock::{Duration, Instant};
 use std::cmp::Reverse;
 
 /// Cores are counted in so many parts.
-pub(crate) const PARTS: f64 = 1e6;
+pub const PARTS: f64 = 1e6;
 
 /// What an instance asks of the cores; both in [`PARTS`], and above 0.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) struct Claim {
-    pub(super) wanted: u64,
-    pub(super) weight: u64,
+pub struct Claim {
+    pub wanted: u64,
+    pub weight: u64,
 }
 
 /// The order in which instances become satisfied as the level rises.
@@ -37,7 +37,7 @@ impl Claim {
 
 /// The instances of a node that compute.
 #[derive(Debug)]
-pub(super) struct Cores {
+pub struct Cores {
     capacity: u64,
     /// In both lists, the last instance is the next to move to the other list.
     satisfied: Sorted<Rank, Claim>,
@@ -53,7 +53,7 @@ pub(super) struct Cores {
 }
 
 impl Cores {
-    pub(super) fn new(cores: f64) -> Self {
+    pub fn new(cores: f64) -> Self {
         Self {
             capacity: (cores * PARTS).round() as u64,
             satisfied: Sorted::new(),
@@ -109,7 +109,7 @@ impl Cores {
 
     /// Adds a claim, and returns whether it is short. It may still have to [change sides](Self::rebalance).
     #[inline(always)]
-    pub(super) fn insert(&mut self, id: SlotId, claim: Claim) -> bool {
+    pub fn insert(&mut self, id: SlotId, claim: Claim) -> bool {
         let rank = claim.rank(id);
         let is_short =
             (self.short.items().last()).is_some_and(|(Reverse(first), _)| rank.0 >= first.0);
@@ -119,13 +119,13 @@ impl Cores {
     }
 
     #[inline(always)]
-    pub(super) fn remove(&mut self, id: SlotId, claim: Claim, is_short: bool) {
+    pub fn remove(&mut self, id: SlotId, claim: Claim, is_short: bool) {
         self.wanted -= claim.wanted;
         self.take(claim.rank(id), claim, is_short);
     }
 
     /// Moves an instance that is on the wrong side; returns it, and whether it is short now. `None`: all are right.
-    pub(super) fn rebalance(&mut self) -> Option<(SlotId, bool)> {
+    pub fn rebalance(&mut self) -> Option<(SlotId, bool)> {
         let left = i128::from(self.capacity) - i128::from(self.granted);
         let lacks = |claim: &Claim| {
             i128::from(claim.wanted) * i128::from(self.weight) > left * i128::from(claim.weight)
@@ -167,55 +167,10 @@ impl Cores {
     }
 
     /// What each instance gets now.
-    pub(super) fn shares(&self) -> impl Iterator<Item = (SlotId, f64)> {
+    pub fn shares(&self) -> impl Iterator<Item = (SlotId, f64)> {
         let satisfied = self.satisfied.items().iter();
         let satisfied = satisfied.map(|(rank, claim)| (rank.1, claim.wanted as f64));
         let short = self.short.items().iter().rev();
         satisfied.chain(short.map(|(rank, claim)| (rank.0.1, claim.weight as f64 * self.level())))
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use engine::{Bits, Keyed};
-    use std::collections::BTreeMap;
-
-    /// The shares by their definition: the highest level at which all fit, found by bisection.
-    fn by_definition(capacity: f64, claims: &BTreeMap<SlotId, Claim>) -> Vec<f64> {
-        let share =
-            |claim: &Claim, level: f64| (claim.wanted as f64).min(level * claim.weight as f64);
-        let (mut low, mut high) = (0.0, 1e3);
-        for _ in 0..80 {
-            let level = (low + high) / 2.0;
-            let sum: f64 = claims.values().map(|claim| share(claim, level)).sum();
-            *(if sum > capacity { &mut high } else { &mut low }) = level;
-        }
-        claims.values().map(|claim| share(claim, low)).collect()
-    }
-
-    #[test]
-    fn shares_follow_the_weights_after_any_change() {
-        let (mut cores, mut claims, mut bits) = (Cores::new(4.0), BTreeMap::new(), Keyed::new(7));
-        let mut short = BTreeMap::new();
-        for _ in 0..3_000 {
-            let id = SlotId::new(bits.below(9));
-            if let Some(old) = claims.remove(&id) {
-                cores.remove(id, old, short[&id]);
-            }
-            if bits.below(2) == 0 {
-                let [wanted, weight] = [8, 4].map(|most| u64::from(1 + bits.below(most)) * 250_000);
-                claims.insert(id, Claim { wanted, weight });
-                short.insert(id, cores.insert(id, claims[&id]));
-            }
-            while let Some((moved, is_short)) = cores.rebalance() {
-                short.insert(moved, is_short);
-            }
-            let shares = BTreeMap::from_iter(cores.shares());
-            assert_eq!(shares.len(), claims.len());
-            for (share, right) in shares.values().zip(by_definition(4.0 * PARTS, &claims)) {
-                assert!((share - right).abs() < 1e-3, "{shares:?} of {claims:?}");
-            }
-        }
     }
 }

@@ -2,7 +2,7 @@
 //!
 //! A model without such nodes has none of this state.
 
-mod cores;
+pub mod cores;
 mod loss;
 mod room;
 mod sharing;

@@ -8,18 +8,18 @@ use engine::Bits;
 
 /// The keys of one workload.
 #[derive(Clone, Debug)]
-pub(crate) struct Keys {
+pub struct Keys {
     count: u32,
     zipf: f64,
     /// The hat's integral from the first key's left to the last key's right.
-    low: f64,
-    high: f64,
+    pub low: f64,
+    pub high: f64,
     /// A value closer than this to the key below is accepted without a look at the hat.
-    close: f64,
+    pub close: f64,
 }
 
 impl Keys {
-    pub(crate) fn new(keys: model::Keys) -> Self {
+    pub fn new(keys: model::Keys) -> Self {
         let mut distribution = Self {
             count: keys.count,
             zipf: keys.zipf,
@@ -35,7 +35,7 @@ impl Keys {
     }
 
     /// A key below the count: the k-th has a share proportional to `k^-zipf`.
-    pub(crate) fn draw(&self, bits: &mut impl Bits) -> u32 {
+    pub fn draw(&self, bits: &mut impl Bits) -> u32 {
         if self.zipf == 0.0 {
             return bits.below(self.count);
         }
@@ -54,7 +54,7 @@ impl Keys {
 
     /// The key of an area if a quicker, less exact [`inverse`](Self::inverse) leaves no doubt, as it nearly always does.
     #[inline(always)]
-    fn quickly(&self, area: f64) -> Option<u32> {
+    pub fn quickly(&self, area: f64) -> Option<u32> {
         let power = 1.0 - self.zipf;
         let x = engine::exp(match power.abs() {
             0.0 => area,
@@ -72,7 +72,7 @@ impl Keys {
     }
 
     /// The integral of the weight from 1: `(x^(1-zipf) - 1) / (1 - zipf)`, or the logarithm.
-    fn integral(&self, x: f64) -> f64 {
+    pub fn integral(&self, x: f64) -> f64 {
         let (log, power) = (libm::log(x), 1.0 - self.zipf);
         if libm::fabs(power * log) < TINY {
             return log;
@@ -80,7 +80,7 @@ impl Keys {
         libm::expm1(power * log) / power
     }
 
-    fn inverse(&self, area: f64) -> f64 {
+    pub fn inverse(&self, area: f64) -> f64 {
         let power = 1.0 - self.zipf;
         let scaled = power * area;
         if libm::fabs(scaled) < TINY {
@@ -98,98 +98,3 @@ const TINY: f64 = 1e-12;
 /// maximum.
 const MIN_POWER: f64 = 1e-3;
 const MAX_ERROR: f64 = 1e-10;
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use engine::Stream;
-
-    fn keys(count: u32, zipf: f64) -> Keys {
-        Keys::new(model::Keys { count, zipf })
-    }
-
-    #[test]
-    fn shares_follow_the_law() {
-        let draws = 200_000;
-        for zipf in [0.0, 0.3, 0.99, 1.0, 1.01, 2.0, 5.0] {
-            for count in [1, 2, 3, 12] {
-                let keys = keys(count, zipf);
-                let mut bits = Stream::new(7);
-                let mut seen = vec![0_u32; count as usize];
-                for _ in 0..draws {
-                    seen[keys.draw(&mut bits) as usize] += 1;
-                }
-                let weights: Vec<f64> = (1..=count).map(|k| f64::from(k).powf(-zipf)).collect();
-                let sum: f64 = weights.iter().sum();
-                for (k, (seen, weight)) in seen.iter().zip(&weights).enumerate() {
-                    let share = weight / sum;
-                    let mean = share * f64::from(draws);
-                    let sd = (mean * (1.0 - share)).sqrt();
-                    let off = (f64::from(*seen) - mean).abs();
-                    assert!(
-                        off <= 5.0 * sd + 1.0,
-                        "zipf {zipf}, key {k} of {count}: {seen} for {mean}"
-                    );
-                }
-            }
-        }
-    }
-
-    #[test]
-    fn a_quick_key_is_the_exact_one() {
-        let mut bits = Stream::new(5);
-        for zipf in [0.1, 0.9, 0.998, 1.0, 1.002, 1.5, 4.0] {
-            for count in [3, 20_000, u32::MAX] {
-                let (keys, mut quick) = (keys(count, zipf), 0);
-                for _ in 0..10_000 {
-                    let area = keys.high + bits.open_unit() * (keys.low - keys.high);
-                    let Some(key) = keys.quickly(area) else {
-                        continue;
-                    };
-                    let (k, x) = (f64::from(key) + 1.0, keys.inverse(area));
-                    assert!(libm::floor(x + 0.5) == k && k - x <= keys.close);
-                    quick += 1;
-                }
-                assert!(quick > 5_000, "zipf {zipf}, {count} keys: {quick}");
-            }
-        }
-    }
-
-    #[test]
-    fn at_the_edge_of_a_key_the_exact_inverse_decides() {
-        for zipf in [0.1, 0.9, 0.998, 1.0, 1.002, 1.5] {
-            let keys = keys(20_000, zipf);
-            for k in 2..20_000 {
-                let edge = f64::from(k) - keys.close.min(0.5);
-                let area = keys.integral(edge);
-                assert_eq!(keys.quickly(area), None, "zipf {zipf}, key {k}");
-            }
-        }
-    }
-
-    #[test]
-    fn no_key_is_out_of_range_however_many_there_are() {
-        for zipf in [0.0, 1e-15, 0.5, 1.0, 1.0 + 1e-15, 3.0, 50.0] {
-            for count in [1, 2, 1_000_000, u32::MAX] {
-                let keys = keys(count, zipf);
-                let mut bits = Stream::new(1);
-                assert!((0..1000).all(|_| keys.draw(&mut bits) < count));
-            }
-        }
-    }
-
-    #[test]
-    fn among_many_keys_the_first_has_its_share() {
-        // The harmonic number of a million is 14.3927.
-        let keys = keys(1_000_000, 1.0);
-        let mut bits = Stream::new(3);
-        let draws = 100_000;
-        let first = (0..draws).filter(|_| keys.draw(&mut bits) == 0).count() as f64;
-        let share = 1.0 / 14.392_7;
-        let sd = (f64::from(draws) * share * (1.0 - share)).sqrt();
-        assert!(
-            (first - f64::from(draws) * share).abs() < 5.0 * sd,
-            "{first}"
-        );
-    }
-}

@@ -1,9 +1,9 @@
 //! A workload: draws arrivals and starts requests; the users of a closed workload think in between.
 
 pub(super) mod key_counts;
-pub(super) mod keys;
+pub mod keys;
 mod mmpp;
-mod source;
+pub mod source;
 mod thinking;
 
 use crate::core::caller::{EndedRequest, NewCall};

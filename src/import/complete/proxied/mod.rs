@@ -5,10 +5,8 @@ mod unknown;
 
 pub(crate) use unknown::further_calls;
 
-use crate::notation::names::{self, UsedNames};
-use crate::system::{
-    CallSettings, Endpoint, Origin, Route, Service, Sourced, Step, System, routes,
-};
+use system::notation::names::{self, UsedNames};
+use system::{CallSettings, Endpoint, Origin, Route, Service, Sourced, Step, System, routes};
 
 /// The work of a proxy for a request, where no trace includes it.
 pub(crate) const WORK_NS: f64 = 100e3;

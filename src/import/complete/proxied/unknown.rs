@@ -1,8 +1,8 @@
 //! The servers behind a proxy, where no trace shows them under the name that the proxy uses.
 
 use super::is_front;
-use crate::notation::names::{self, UsedNames};
-use crate::system::{Route, Service, Step, System, routes};
+use system::notation::names::{self, UsedNames};
+use system::{Route, Service, Step, System, routes};
 
 /// Where traces end at a proxy, the time that they show is that of the servers behind it.
 pub(super) fn time_of_servers(proxy: &str, system: &mut System) {

@@ -1,11 +1,11 @@
 //! Who depends on whom, where no address says it: the order of starts, links, labels, and what services share.
 
 use super::{ComposeServices, Service, hosts};
-use crate::config::document::Value;
-use crate::config::files::Files;
-use crate::config::parts::{Mention, Source};
-use crate::system::System;
+use crate::document::Value;
+use crate::files::Files;
+use crate::parts::{Mention, Source};
 use std::collections::BTreeMap;
+use system::System;
 
 impl ComposeServices {
     /// Adds a call to each service that another one waits for, or is linked to, but for proxies whose routes are known.

@@ -1,9 +1,9 @@
 //! The names, addresses and ports by which a Compose service is reached.
 
 use super::{Service, environment};
-use crate::config::document::Node;
-use crate::config::files::{Files, Network};
-use crate::notation::Words;
+use crate::document::Node;
+use crate::files::{Files, Network};
+use system::notation::Words;
 
 /// The names that only one service can have.
 pub(super) fn names(service: &Service) -> Vec<String> {
@@ -88,7 +88,7 @@ fn is_any(host: &str) -> bool {
 }
 
 /// Whether a setting with this name has the port on which a program itself listens, and not that of another.
-fn is_own_port(key: &str) -> bool {
+pub fn is_own_port(key: &str) -> bool {
     const OF_OTHERS: Words = Words(
         "db database datasource postgres pg pgbouncer mysql mariadb redis cache mongo kafka rabbitmq smtp mail \
          metrics",
@@ -157,24 +157,4 @@ pub(super) fn traefik_service(service: &Service) -> Option<&str> {
             .split('.')
             .next()
     })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn ports_are_a_programs_own_or_those_of_others() {
-        let own = [
-            "PORT",
-            "RINHA_PORT",
-            "--port",
-            "-Dserver.port",
-            "SERVER_NAME",
-            "LISTEN_ADDRESS",
-        ];
-        assert!(own.iter().all(|key| is_own_port(key)));
-        let others = ["DB_PORT", "POSTGRES_PORT", "WORKERS", "API_URL"];
-        assert!(!others.iter().any(|key| is_own_port(key)));
-    }
 }

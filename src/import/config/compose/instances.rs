@@ -2,12 +2,12 @@
 //! of their own.
 
 use super::{Service, environment, hosts, image, volumes};
-use crate::config::files::addresses::{addresses, is_own_address};
-use crate::config::files::sockets::{Mounts, listeners};
-use crate::config::files::{Files, is_loopback, is_socket, local_port};
-use crate::notation::names;
-use crate::system::System;
+use crate::files::addresses::{addresses, is_own_address};
+use crate::files::sockets::{Mounts, listeners};
+use crate::files::{Files, is_loopback, is_socket, local_port};
 use std::collections::{BTreeMap, BTreeSet};
+use system::System;
+use system::notation::names;
 
 /// The name of each service in the model. Services are instances of one if a proxy balances requests among them, or if
 /// their names differ only by a number, and they have the same image and refer to the same addresses. `reader` finds the

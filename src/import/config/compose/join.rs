@@ -1,8 +1,8 @@
 //! Merges two definitions of a Compose service (`docker compose -f a -f b`, `extends`) by the rules of the Compose
 //! specification.
 
-use crate::config::document::yaml::{OVERRIDE, RESET};
-use crate::config::document::{Node, Value};
+use crate::document::yaml::{OVERRIDE, RESET};
+use crate::document::{Node, Value};
 
 /// The values of both, those of `later` where they contradict each other. `key` is the one that they belong to.
 pub(super) fn merged(first: &Node, later: &Node, key: &str) -> Node {

@@ -3,14 +3,15 @@
 
 use super::paths::{parent, resolved};
 use super::{ComposeServices, Document, Service, join};
-use crate::config::document::unread::add_unread;
-use crate::config::document::variables::{self, Variables, interpolated, known};
-use crate::config::document::{Node, Value, yaml};
-use crate::config::files::file_name;
-use crate::notation::Words;
-use crate::system::System;
+use crate::document::Notes;
+use crate::document::unread::add_unread;
+use crate::document::variables::{self, Variables, interpolated, known};
+use crate::document::{Node, Value, yaml};
+use crate::files::file_name;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
+use system::System;
+use system::notation::Words;
 
 /// The longest chain of `extends` or `include`.
 const MAX_DEPTH: usize = 50;
@@ -286,7 +287,7 @@ impl Loader<'_> {
                 format!("cannot be read ({why})")
             }),
         };
-        let name = crate::config::files::file_name(path.str());
+        let name = crate::files::file_name(path.str());
         let example = resolved(&format!("{}.example", path.str()), path.file());
         let mut text = format!("`{name}` {why}, so the services and settings in it are missing");
         if self.compose.is_found(&example) {

@@ -1,12 +1,13 @@
 //! The machine of a Compose file, and the sets of its cores to which `cpuset` ties containers.
 
 use super::Service;
-use crate::config::document::Node;
-use crate::config::memory;
-use crate::notation::units;
-use crate::system::machines::Kind;
-use crate::system::{Origin, Sourced, System};
+use crate::document::Node;
+use crate::document::Notes;
+use crate::memory;
 use std::collections::BTreeSet;
+use system::machines::Kind;
+use system::notation::units;
+use system::{Origin, Sourced, System};
 
 /// What the model calls the machine.
 const HOST: &str = "host";

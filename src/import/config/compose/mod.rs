@@ -2,12 +2,12 @@
 //! services get.
 
 mod dependencies;
-mod hosts;
+pub mod hosts;
 mod instances;
 mod join;
 mod load;
 mod machines;
-mod paths;
+pub mod paths;
 mod projects;
 mod resources;
 mod volumes;
@@ -19,9 +19,9 @@ use super::document::unread::note_unread;
 use super::files::{Container, Files, Program, file_name};
 use super::parts::{self, Mention, Running, Source};
 use super::traced::{Identity, Traced, reported_name};
-use crate::system::System;
-use crate::system::roles::Role;
 use std::collections::{BTreeMap, BTreeSet};
+use system::System;
+use system::roles::Role;
 
 /// A service in a file.
 struct Service {

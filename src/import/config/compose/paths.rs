@@ -1,7 +1,7 @@
 //! Which files a Compose service mounts, or is built from.
 
-use crate::config::document::{Node, Value};
-pub(super) use crate::config::files::folder as parent;
+use crate::document::{Node, Value};
+pub(super) use crate::files::folder as parent;
 
 /// Whether a part of a service names this file, or a folder that it is in.
 pub(super) fn mentions(node: &Node, file: &str, base: &str) -> bool {
@@ -45,7 +45,7 @@ pub(super) fn is_built_of(node: &Node, file: &str, base: &str) -> bool {
 
 /// Whether a path in the Compose file `base` leads to this file, or to a folder around it. A file with the same name
 /// elsewhere may have been moved.
-pub(super) fn is_path(path: &str, file: &str, base: &str) -> bool {
+pub fn is_path(path: &str, file: &str, base: &str) -> bool {
     let full = resolved(path, base);
     let end = path.trim_start_matches("./");
     let moved = |rest: &str| rest.is_empty() || rest.ends_with('/');
@@ -81,20 +81,4 @@ pub(super) fn resolved(path: &str, base: &str) -> String {
         }
     }
     parts.join("/")
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn paths_lead_to_files_and_folders() {
-        let is = |path, file| is_path(path, file, "./shop/compose.yaml");
-        assert!(is("./nginx.conf", "shop/nginx.conf"));
-        assert!(is("nginx.conf", "elsewhere/nginx.conf"));
-        assert!(is("./proxy/conf.d", "shop/proxy/conf.d/default.conf"));
-        assert!(is("../edge/", "edge/nginx.conf"));
-        assert!(!is(".", "shop/nginx.conf"));
-        assert!(!is("./pro", "shop/proxy/nginx.conf"));
-    }
 }

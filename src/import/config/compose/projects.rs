@@ -3,12 +3,13 @@
 use super::ComposeServices;
 use super::load::{AddFile, Loader, Open, Services, default_place};
 use super::paths::{parent, resolved};
-use crate::config::document::Node;
-use crate::config::document::variables::{self, Variables, interpolated, known};
-use crate::config::files::file_name;
-use crate::config::parts::{Description, Platform};
-use crate::system::System;
+use crate::document::Node;
+use crate::document::Notes;
+use crate::document::variables::{self, Variables, interpolated, known};
+use crate::files::file_name;
+use crate::parts::{Description, Platform};
 use std::collections::{BTreeMap, BTreeSet};
+use system::System;
 
 impl ComposeServices {
     /// Loads the services of all Compose files. Those of one folder are one project. Returns the `.env` files.

@@ -2,13 +2,15 @@
 
 use super::volumes::mount;
 use super::{ComposeServices, Service, hosts, machines};
-use crate::config::document::Node;
-use crate::config::document::unread::{add_unread, is_failure_handling};
-use crate::config::files::Files;
-use crate::notation::{guess, units};
-use crate::system::roles::{add_role, is_backing_service, is_called_at_startup};
-use crate::system::{Addition, Origin, Sourced, System};
+use crate::document::Node;
+use crate::document::Notes;
+use crate::document::Sites;
+use crate::document::unread::{add_unread, is_failure_handling};
+use crate::files::Files;
 use std::collections::{BTreeMap, BTreeSet};
+use system::notation::{guess, units};
+use system::roles::{add_role, is_backing_service, is_called_at_startup};
+use system::{Addition, Origin, Sourced, System};
 
 impl ComposeServices {
     /// Adds the services. Where manifests of Kubernetes describe the same one, their numbers count.
@@ -42,7 +44,7 @@ impl ComposeServices {
                 .at("deploy.resources.limits.memory")
                 .or(node.get("mem_limit"));
             if let Some(bytes) = memory.parsed(units::docker_bytes) {
-                crate::config::memory::add_limit(name, bytes, memory, system);
+                crate::memory::add_limit(name, bytes, memory, system);
             }
             service.add_health(name, is_swarm, system);
             service.note_labels(system);

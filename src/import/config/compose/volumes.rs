@@ -1,9 +1,9 @@
 //! What a Compose service mounts.
 
 use super::{Service, hosts, paths};
-use crate::config::document::Node;
-use crate::config::files::Files;
-use crate::config::files::sockets::{Mount, Mounts};
+use crate::document::Node;
+use crate::files::Files;
+use crate::files::sockets::{Mount, Mounts};
 
 /// Its own volumes, and those that it takes from others of `all` services.
 pub(super) fn mounts(service: &Service, all: &[Service], files: &Files) -> Mounts {

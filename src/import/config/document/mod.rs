@@ -3,8 +3,10 @@
 mod sites;
 mod tree;
 pub(super) mod unread;
-pub(super) mod variables;
-pub(crate) mod yaml;
+pub mod variables;
+pub mod yaml;
 
-pub(crate) use sites::Rows;
-pub(crate) use tree::{Node, ParseError, Value};
+pub use sites::Rows;
+pub(crate) use sites::Sites;
+pub(crate) use tree::Notes;
+pub use tree::{Node, ParseError, Value};

@@ -3,14 +3,28 @@
 use std::collections::BTreeSet;
 
 use super::tree::{Node, Value};
-use crate::system::{Addition, Site, System};
+use system::{Addition, Site, System};
 
 /// Values of a model, each with what a file has for it: see [`Site`].
-pub(crate) type Rows<'a> = &'a [(&'a str, &'a str)];
+pub type Rows<'a> = &'a [(&'a str, &'a str)];
 
-impl System {
+/// Tells a system where an export may add values.
+pub(crate) trait Sites {
     /// Lets an export add these texts at all of these nodes, which are in one file.
-    pub(crate) fn allow(&mut self, service: &str, at: &[&Node], addition: Addition, rows: Rows) {
+    fn allow(&mut self, service: &str, at: &[&Node], addition: Addition, rows: Rows);
+
+    /// Lets it add those of these keys that a map lacks, each to the deepest map on its path.
+    fn allow_keys(&mut self, service: &str, map: &Node, rows: Rows);
+
+    /// Lets it set a key below a map to each of these words, for any value of the model within `value`.
+    fn allow_switch(&mut self, service: &str, map: &Node, value: &str, path: &str, words: &[&str]);
+
+    /// The same as [`Self::allow_keys`] for rows whose values all begin with `starts[0]`, and whose keys with `starts[1]`.
+    fn allow_below(&mut self, service: &str, map: &Node, starts: [&str; 2], rows: Rows);
+}
+
+impl Sites for System {
+    fn allow(&mut self, service: &str, at: &[&Node], addition: Addition, rows: Rows) {
         let (Some(sites), Some(first)) = (&mut self.sites, at.first()) else {
             return;
         };
@@ -26,8 +40,7 @@ impl System {
         }));
     }
 
-    /// Lets it add those of these keys that a map lacks, each to the deepest map on its path.
-    pub(crate) fn allow_keys(&mut self, service: &str, map: &Node, rows: Rows) {
+    fn allow_keys(&mut self, service: &str, map: &Node, rows: Rows) {
         let rows = if self.sites.is_some() { rows } else { &[] };
         for (value, text) in rows {
             if let Some((map, rest)) = deepest(map, text) {
@@ -36,15 +49,7 @@ impl System {
         }
     }
 
-    /// Lets it set a key below a map to each of these words, for any value of the model within `value`.
-    pub(crate) fn allow_switch(
-        &mut self,
-        service: &str,
-        map: &Node,
-        value: &str,
-        path: &str,
-        words: &[&str],
-    ) {
+    fn allow_switch(&mut self, service: &str, map: &Node, value: &str, path: &str, words: &[&str]) {
         let Some(sites) = &mut self.sites else {
             return;
         };
@@ -66,8 +71,7 @@ impl System {
         }
     }
 
-    /// The same as [`Self::allow_keys`] for rows whose values all begin with `starts[0]`, and whose keys with `starts[1]`.
-    pub(crate) fn allow_below(&mut self, service: &str, map: &Node, starts: [&str; 2], rows: Rows) {
+    fn allow_below(&mut self, service: &str, map: &Node, starts: [&str; 2], rows: Rows) {
         for (value, text) in rows {
             let (value, text) = (starts[0].to_owned() + value, starts[1].to_owned() + text);
             self.allow_keys(service, map, &[(&value, &text)]);

@@ -1,20 +1,20 @@
 //! The content of a configuration file as a tree, in which every value has its file and line.
 
 use super::unread::is_failure_handling;
-use crate::notation::{MAX_COUNT, digits, units};
-pub(crate) use crate::system::ParseError;
-use crate::system::{Origin, Sourced, System};
+pub use system::ParseError;
+use system::notation::{MAX_COUNT, digits, units};
+use system::{Origin, Sourced, System};
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU8, Ordering};
 
 #[derive(Clone, PartialEq, Debug, Default)]
-pub(crate) struct Node {
+pub struct Node {
     /// Counted from 1.
-    pub(crate) line: usize,
+    pub line: usize,
     /// The name of its file; empty for a value that is missing.
     file: Option<Arc<str>>,
-    pub(crate) value: Value,
+    pub value: Value,
     used: Usage,
 }
 
@@ -44,7 +44,7 @@ impl PartialEq for Usage {
 }
 
 #[derive(Clone, PartialEq, Debug, Default)]
-pub(crate) enum Value {
+pub enum Value {
     #[default]
     Null,
     Text(String),
@@ -137,12 +137,12 @@ impl Node {
     }
 
     /// The value with this path of keys, joined by dots; an empty node if one of them is missing.
-    pub(crate) fn at(&self, path: &str) -> &Self {
+    pub fn at(&self, path: &str) -> &Self {
         path.split('.').fold(self, |node, key| node.get(key))
     }
 
     /// The value of a key.
-    pub(crate) fn get(&self, key: &str) -> &Self {
+    pub fn get(&self, key: &str) -> &Self {
         let found = self.entries().iter().find(|(known, _)| known == key);
         found.map_or(&NOTHING, |(_, value)| value)
     }
@@ -164,7 +164,7 @@ impl Node {
         self.value != Value::Null
     }
 
-    pub(crate) fn text(&self) -> Option<&str> {
+    pub fn text(&self) -> Option<&str> {
         self.mark_read();
         match &self.value {
             Value::Text(text) => Some(text),
@@ -173,12 +173,12 @@ impl Node {
     }
 
     /// The text; empty for any other value.
-    pub(crate) fn str(&self) -> &str {
+    pub fn str(&self) -> &str {
         self.text().unwrap_or_default()
     }
 
     /// This node or, if it is missing, another one.
-    pub(crate) fn or<'a>(&'a self, other: &'a Self) -> &'a Self {
+    pub fn or<'a>(&'a self, other: &'a Self) -> &'a Self {
         if self.exists() { self } else { other }
     }
 
@@ -193,7 +193,7 @@ impl Node {
     }
 
     /// The text, which does not count as read by this.
-    pub(crate) fn peek(&self) -> &str {
+    pub fn peek(&self) -> &str {
         match &self.value {
             Value::Text(text) => text,
             _ => "",
@@ -257,11 +257,11 @@ impl Node {
         parsed
     }
 
-    pub(crate) fn number(&self) -> Option<f64> {
+    pub fn number(&self) -> Option<f64> {
         self.parsed(|text| text.parse().ok().filter(|number: &f64| number.is_finite()))
     }
 
-    pub(crate) fn integer(&self) -> Option<u32> {
+    pub fn integer(&self) -> Option<u32> {
         self.parsed(whole_number)
     }
 
@@ -317,7 +317,7 @@ impl Node {
     }
 
     /// The items of a list; a single value counts as a list of one.
-    pub(crate) fn items(&self) -> &[Self] {
+    pub fn items(&self) -> &[Self] {
         match &self.value {
             Value::List(items) => items,
             Value::Null => &[],
@@ -330,7 +330,7 @@ impl Node {
     }
 
     /// As JSON. `is_text` is whether whole numbers stay texts.
-    pub(crate) fn json(&self, is_text: bool) -> serde_json::Value {
+    pub fn json(&self, is_text: bool) -> serde_json::Value {
         let values = self.children().map(|child| child.json(is_text));
         match &self.value {
             Value::Null => serde_json::Value::Null,
@@ -362,27 +362,38 @@ impl Node {
     }
 }
 
-impl System {
+/// Notes and doubts that name the line of a value.
+pub(crate) trait Notes {
     /// Adds a note about a value in a file.
-    pub(crate) fn note_at(&mut self, node: &Node, text: impl Into<String>) {
+    fn note_at(&mut self, node: &Node, text: impl Into<String>);
+
+    /// Says what became of a setting, if the file has it. It is then a doubt only if it is about failure handling.
+    fn note_if_set(&mut self, node: &Node, text: impl Into<String>);
+
+    /// Adds a doubt about a value in a file.
+    fn doubt_at(&mut self, node: &Node, text: impl Into<String>);
+
+    /// As [`Self::note_if_set`], with a doubt.
+    fn doubt_if_set(&mut self, node: &Node, text: impl Into<String>);
+}
+
+impl Notes for System {
+    fn note_at(&mut self, node: &Node, text: impl Into<String>) {
         self.note(node.location(), text);
     }
 
-    /// Says what became of a setting, if the file has it. It is then a doubt only if it is about failure handling.
-    pub(crate) fn note_if_set(&mut self, node: &Node, text: impl Into<String>) {
+    fn note_if_set(&mut self, node: &Node, text: impl Into<String>) {
         if node.exists() {
             node.used.0.fetch_or(DISMISSED | NOTED, Ordering::Relaxed);
             self.note_at(node, text);
         }
     }
 
-    /// Adds a doubt about a value in a file.
-    pub(crate) fn doubt_at(&mut self, node: &Node, text: impl Into<String>) {
+    fn doubt_at(&mut self, node: &Node, text: impl Into<String>) {
         self.doubt(node.location(), text);
     }
 
-    /// As [`Self::note_if_set`], with a doubt.
-    pub(crate) fn doubt_if_set(&mut self, node: &Node, text: impl Into<String>) {
+    fn doubt_if_set(&mut self, node: &Node, text: impl Into<String>) {
         if node.exists() {
             node.dismiss_all();
             self.doubt_at(node, text);

@@ -10,7 +10,7 @@ pub(crate) type Lookup<'a> = &'a dyn Fn(&str) -> Option<String>;
 pub(crate) const MAX_LENGTH: usize = 64 << 10;
 
 /// Reads lines of `NAME=value` as Compose does. Values may refer to variables outside of the file, and to earlier ones.
-pub(crate) fn read(text: &str, outside: Lookup<'_>) -> Variables {
+pub fn read(text: &str, outside: Lookup<'_>) -> Variables {
     let mut variables = Variables::new();
     let mut rest = text;
     while !rest.is_empty() {

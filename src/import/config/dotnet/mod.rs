@@ -10,11 +10,12 @@ use super::document::Node;
 use super::files::addresses::{is_own_address, names_address, with_port};
 use super::files::{Files, file_name};
 use super::parts::{self, Mention, Source};
-use crate::notation::{Words, names};
+use crate::document::Notes;
+use system::notation::{Words, names};
 
-use crate::system::{CallSettings, Origin, Route, Slot, System};
 use policies::{add_layers, is_policy, span};
 use std::collections::BTreeMap;
+use system::{CallSettings, Origin, Route, Slot, System};
 
 /// Sections about logs, sign-in and the server itself.
 const OTHERS: Words = Words(

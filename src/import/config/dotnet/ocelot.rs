@@ -4,13 +4,14 @@
 //! failure rate if `FailureRatio` or Polly is used.
 
 use super::Routes;
-use crate::config::document::Node;
-use crate::config::files::Files;
-use crate::config::parts::Backend;
-use crate::notation::guess::one_of;
-use crate::notation::{self, FlowMap};
-use crate::system::routes::prefix_of;
-use crate::system::{CallSettings, Paths, Route, Slot, System};
+use crate::document::Node;
+use crate::document::Notes;
+use crate::files::Files;
+use crate::parts::Backend;
+use system::notation::guess::one_of;
+use system::notation::{self, FlowMap};
+use system::routes::prefix_of;
+use system::{CallSettings, Paths, Route, Slot, System};
 
 /// The times of `QoSOptions` are milliseconds.
 const MILLIS: f64 = 1e6;

@@ -1,10 +1,12 @@
 //! Sections with policies: options of the standard handler, or an application's own, whose names tell what they mean and
 //! in which unit: `Retry: {Delay: '00:00:02'}`, `RetryDelayInSeconds: 2`.
 
-use crate::config::document::Node;
-use crate::config::illegal;
-use crate::notation::{self, FlowMap, Words, duration, guess, units};
-use crate::system::{CallSettings, Origin, Slot, System};
+use crate::document::Node;
+use crate::document::Notes;
+use crate::document::Sites;
+use crate::illegal;
+use system::notation::{self, FlowMap, Words, duration, guess, units};
+use system::{CallSettings, Origin, Slot, System};
 
 /// The kinds of policies, with words in the names of their settings.
 const KINDS: [(&str, &str); 5] = [

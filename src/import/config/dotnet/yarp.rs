@@ -1,13 +1,13 @@
 //! The routes and clusters of YARP (2.3).
 
 use super::Routes;
-use crate::config::document::Node;
-use crate::config::files::{Files, authority};
-use crate::config::parts;
-use crate::notation;
-use crate::system::checks::CheckKind;
-use crate::system::routes::prefix_of;
-use crate::system::{CallSettings, Origin, Paths, Route, Service, Slot, System};
+use crate::document::Node;
+use crate::files::{Files, authority};
+use crate::parts;
+use system::checks::CheckKind;
+use system::notation;
+use system::routes::prefix_of;
+use system::{CallSettings, Origin, Paths, Route, Service, Slot, System};
 
 const YARP: &str = "YARP 2.3";
 

@@ -2,9 +2,10 @@
 
 use super::filters::percentage;
 use super::{nanos, time};
-use crate::config::document::Node;
-use crate::notation::{FlowMap, digits};
-use crate::system::{Sourced, System};
+use crate::document::Node;
+use crate::document::Notes;
+use system::notation::{FlowMap, digits};
+use system::{Sourced, System};
 
 /// The key of a layer, and its value.
 type Layer = Sourced<(&'static str, FlowMap)>;

@@ -2,14 +2,16 @@
 
 use super::policy::{self, Limits, Policy, Protocol, Thresholds};
 use super::{by_default, ejection, time};
-use crate::config::document::Node;
-use crate::config::files::{Files, is_loopback};
-use crate::config::parts::Backend;
-use crate::config::proxies::routes::Layers;
-use crate::notation::{self, Balancer, FlowMap};
-use crate::system::checks::{CheckKind, GRPC_HEALTH_PATH, ONLY_CONNECTS};
-use crate::system::roles::is_monitoring;
-use crate::system::{Sourced, System};
+use crate::document::Node;
+use crate::document::Notes;
+use crate::document::Sites;
+use crate::files::{Files, is_loopback};
+use crate::parts::Backend;
+use crate::proxies::routes::Layers;
+use system::checks::{CheckKind, GRPC_HEALTH_PATH, ONLY_CONNECTS};
+use system::notation::{self, Balancer, FlowMap};
+use system::roles::is_monitoring;
+use system::{Sourced, System};
 
 /// What an export may add to a cluster, and to its `outlier_detection`.
 fn add_sites(service: &str, cluster: &Node, system: &mut System) {

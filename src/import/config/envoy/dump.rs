@@ -1,6 +1,6 @@
 //! The page `/config_dump` of Envoy's admin interface (`config_dump.proto`), as the static configuration that does the same.
 
-use crate::config::document::{Node, Value};
+use crate::document::{Node, Value};
 
 /// Whether a document is such a page.
 pub(crate) fn recognises(document: &Node) -> bool {

@@ -1,9 +1,10 @@
 //! Envoy's outlier detection (`outlier_detection.proto`), which Istio's is a part of.
 
 use super::time;
-use crate::config::document::Node;
-use crate::notation::{FlowMap, digits};
-use crate::system::System;
+use crate::document::Node;
+use crate::document::Notes;
+use system::System;
+use system::notation::{FlowMap, digits};
 
 /// The failures in a row that eject an instance, by their kind; 0 for a kind that does not eject.
 pub(crate) struct Consecutive {

@@ -1,9 +1,10 @@
 //! Envoy's HTTP filters: services that are asked first, faults, and limits on what is let in.
 
 use super::{Reader, admission, by_default, nanos, other_condition, path, time, virtual_hosts};
-use crate::config::document::Node;
-use crate::notation::{self, Words};
-use crate::system::{CallSettings, Paths, Slot, System};
+use crate::document::Node;
+use crate::document::Notes;
+use system::notation::{self, Words};
+use system::{CallSettings, Paths, Slot, System};
 
 /// Filters that neither hold up requests nor refuse any because of load or failures.
 const HARMLESS: Words = Words(

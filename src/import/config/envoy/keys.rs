@@ -1,12 +1,12 @@
 //! The keys of Envoy for the settings of a policy: an export may add them.
 
-use crate::config::document::Rows;
+use crate::document::Rows;
 
 /// Of a route.
-pub(crate) const TIMEOUT: Rows = &[("timeout", "timeout: {seconds}")];
+pub const TIMEOUT: Rows = &[("timeout", "timeout: {seconds}")];
 
 /// Of a `retry_policy`.
-pub(crate) const RETRY: [(&str, &str); 4] = [
+pub const RETRY: [(&str, &str); 4] = [
     (
         "retry.backoff.exponential.max",
         "retry_back_off.max_interval: {seconds}",
@@ -34,10 +34,10 @@ pub(super) const BUDGET: Rows = &[
     ("min_concurrency", "min_retry_concurrency: {}"),
 ];
 
-pub(crate) const MAX_REQUESTS: (&str, &str) = ("bulkhead.max_concurrent", "max_requests: {}");
+pub const MAX_REQUESTS: (&str, &str) = ("bulkhead.max_concurrent", "max_requests: {}");
 
 /// Of the `thresholds` of a cluster.
-pub(crate) const LIMITS: [(&str, &str); 4] = [
+pub const LIMITS: [(&str, &str); 4] = [
     ("bulkhead.max_concurrent", "max_connections: {}"),
     MAX_REQUESTS,
     ("bulkhead.queue", "max_pending_requests: {}"),

@@ -1,8 +1,9 @@
 //! What Envoy's configuration may have anywhere, and a model cannot.
 
-use crate::config::document::Node;
-use crate::notation::Words;
-use crate::system::System;
+use crate::document::Node;
+use crate::document::Notes;
+use system::System;
+use system::notation::Words;
 
 /// Keys that decide where a request goes, when it ends, or whether it is refused.
 const INFLUENTIAL: Words = Words(

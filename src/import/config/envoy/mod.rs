@@ -5,17 +5,19 @@ mod clusters;
 pub(super) mod dump;
 pub(super) mod ejection;
 mod filters;
-pub(crate) mod keys;
+pub mod keys;
 mod left_out;
 pub(super) mod policy;
 
 use super::document::{Node, Value};
 use super::files::{Files, Proxy};
 use super::proxies::routes::{self, Route, Target};
-use crate::notation::{Words, duration, names, units};
-use crate::system::{CallSettings, Origin, Paths, Sourced, System};
+use crate::document::Notes;
+use crate::document::Sites;
 use clusters::{Cluster, socket_addresses};
 use policy::{Conditions, Policy, Retry};
+use system::notation::{Words, duration, names, units};
+use system::{CallSettings, Origin, Paths, Sourced, System};
 
 /// The origin of what the configuration does not set.
 fn by_default() -> Origin {

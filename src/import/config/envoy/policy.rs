@@ -1,9 +1,10 @@
 //! What Envoy does for a call: timeouts, retries and limits. Istio configures the same with other words.
 
-use crate::config::document::Node;
-use crate::config::proxies::routes::Layers;
-use crate::notation::{self, FlowMap, MAX_COUNT, Words, digits, duration};
-use crate::system::{Origin, Slot, Sourced, System};
+use crate::document::Node;
+use crate::document::Notes;
+use crate::proxies::routes::Layers;
+use system::notation::{self, FlowMap, MAX_COUNT, Words, digits, duration};
+use system::{Origin, Slot, Sourced, System};
 
 /// What a route sets.
 #[derive(Clone, Default)]

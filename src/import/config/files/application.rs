@@ -2,9 +2,9 @@
 
 use super::Files;
 
-use crate::config::document::Node;
+use crate::document::Node;
 
-use crate::system::System;
+use system::System;
 
 /// The service whose settings a document has. Those in a ConfigMap that no pod mounts may be for all; its routes
 /// are those of the gateway.

@@ -2,7 +2,7 @@
 
 use super::Files;
 use super::sockets::Mounts;
-use crate::config::document::variables::Variables;
+use crate::document::variables::Variables;
 use std::collections::BTreeSet;
 
 /// What the configuration of a proxy tells before any service is known.

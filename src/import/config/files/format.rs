@@ -2,9 +2,9 @@
 
 use super::Files;
 use super::containers::Proxy;
-use crate::config::document::Node;
-use crate::config::document::unread::harmless;
-use crate::system::System;
+use crate::document::Node;
+use crate::document::unread::harmless;
+use system::System;
 
 /// Settings of a caller or a proxy.
 pub(crate) struct Caller {

@@ -1,11 +1,11 @@
 //! The services behind host names and addresses.
 
 use super::{Files, file_name, is_socket};
-use crate::notation::units::letters;
-use crate::notation::{Words, names};
 use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 use std::ops::Deref;
+use system::notation::units::letters;
+use system::notation::{Words, names};
 
 /// By host name, `:port` of this machine, or name of a socket: the service.
 #[derive(Default)]

@@ -1,6 +1,6 @@
 //! The files that were read, and the service to which each belongs.
 
-pub(super) mod addresses;
+pub mod addresses;
 pub(super) mod application;
 mod containers;
 mod format;
@@ -15,14 +15,14 @@ pub(super) use hosts::{is_loopback, local_port};
 pub(super) use program::Program;
 
 use super::document::variables::Variables;
-use crate::notation::{Words, names};
-use crate::system::System;
 use hosts::Hosts;
 use std::collections::{BTreeMap, BTreeSet};
+use system::System;
+use system::notation::{Words, names};
 
 /// The files, and the services behind the hosts in them.
 #[derive(Default)]
-pub(crate) struct Files {
+pub struct Files {
     pub(super) names: Vec<String>,
     /// The files with settings of callers and proxies.
     pub(super) settings: Vec<usize>,
@@ -48,7 +48,7 @@ pub(crate) struct Files {
     /// By file: the service that reads it.
     pub(super) readers: BTreeMap<usize, String>,
     /// Files of variables, with their names.
-    pub(super) variables: Vec<(String, Variables)>,
+    pub variables: Vec<(String, Variables)>,
 
     pub(super) proxies: Vec<Proxy>,
     pub(super) containers: Vec<Container>,

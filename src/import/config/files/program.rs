@@ -1,7 +1,7 @@
 //! What a container runs: its image, its command and its variables.
 
 use super::file_name;
-use crate::config::document::{Node, Value};
+use crate::document::{Node, Value};
 
 /// The main container of a service.
 #[derive(Clone, Default)]

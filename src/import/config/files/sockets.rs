@@ -1,8 +1,8 @@
 //! Finds the service behind a Unix socket by the volume that holds it: many programs call theirs `app.sock`.
 
 use super::{Files, file_name, is_socket};
-use crate::notation::names;
 use std::collections::BTreeSet;
+use system::notation::names;
 
 /// The volumes of a container.
 #[derive(Default)]

@@ -2,8 +2,8 @@
 
 use super::addresses::is_secret;
 use super::{Files, file_name};
-use crate::config::document::variables::known;
-use crate::config::document::{Node, Value};
+use crate::document::variables::known;
+use crate::document::{Node, Value};
 
 /// Replaces each `${…}` by what is known about the inside.
 fn replaced(value: &str, of: impl Fn(&str) -> String) -> String {
@@ -20,7 +20,7 @@ fn replaced(value: &str, of: impl Fn(&str) -> String) -> String {
 
 impl Files {
     /// The value of a variable in a `.env` file, which Compose reads for all services.
-    pub(crate) fn variable(&self, name: &str) -> Option<String> {
+    pub fn variable(&self, name: &str) -> Option<String> {
         let files = self.variables.iter();
         let files = files.filter(|(file, _)| file_name(file) == ".env");
         let mut values = files.filter_map(|(_, variables)| known(variables, name));
@@ -29,7 +29,7 @@ impl Files {
 
     /// Replaces `${NAME:-default}` (or Spring's `${NAME:default}`) by the value of the variable or, if no file sets it, by
     /// the default or nothing.
-    pub(crate) fn expanded(&self, value: &str) -> String {
+    pub fn expanded(&self, value: &str) -> String {
         replaced(value, |inside| {
             let end = inside.find([':', '-', '?']).unwrap_or(inside.len());
             let (name, default) = inside.split_at(end);
@@ -90,32 +90,4 @@ impl Files {
 fn stem(variable: &str) -> Option<&str> {
     const ENDS: [&str; 5] = ["_SERVICE_HOST", "_HOST", "_HOSTNAME", "_ADDR", "_ADDRESS"];
     ENDS.iter().find_map(|end| variable.strip_suffix(end))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::config::document::variables::read;
-
-    #[test]
-    fn variables_come_from_files_or_have_a_default() {
-        let mut files = Files::default();
-        let set = "# shop\nHOST=stock   # in the cluster\nURL=\"http://${HOST}:80\"\nEMPTY=\n";
-        files
-            .variables
-            .push(("shop/.env".into(), read(set, &|_| None)));
-        files
-            .variables
-            .push(("shop/web.env".into(), read("A=1", &|_| None)));
-        let shown = [
-            "${URL}/x",
-            "${EMPTY:-9}",
-            "${NONE:5}",
-            "${NONE:?it is needed}",
-            "plain",
-        ];
-        let right = ["http://stock:80/x", "9", "5", "", "plain"];
-        assert_eq!(shown.map(|text| files.expanded(text)), right);
-        assert_eq!(files.variable("A"), None);
-    }
 }

@@ -2,15 +2,17 @@
 
 use super::servers::{self, Line};
 use super::{MILLIS, SOFTWARE, Section};
-use crate::config::files::Files;
-use crate::config::parts::Backend;
-use crate::config::proxies::RETRIES_BROKEN;
-use crate::config::proxies::directives::{Directive, Scope, unread};
-use crate::config::proxies::group::{self, Group, Method};
-use crate::notation::{self, FlowMap, MAX_COUNT, duration};
-use crate::system::checks::{CheckKind, ONLY_CONNECTS};
-use crate::system::{Addition, CallSettings, Origin, Paths, Route, Slot, Sourced, System};
+use crate::document::Notes;
+use crate::document::Sites;
+use crate::files::Files;
+use crate::parts::Backend;
+use crate::proxies::RETRIES_BROKEN;
+use crate::proxies::directives::{Directive, Scope, unread};
+use crate::proxies::group::{self, Group, Method};
 use std::collections::BTreeSet;
+use system::checks::{CheckKind, ONLY_CONNECTS};
+use system::notation::{self, FlowMap, MAX_COUNT, duration};
+use system::{Addition, CallSettings, Origin, Paths, Route, Slot, Sourced, System};
 
 /// What an export may add to a backend, and to each of its servers.
 const DIRECTIVES: [(&str, &str); 4] = [

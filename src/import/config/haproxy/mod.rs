@@ -7,7 +7,7 @@ mod servers;
 use super::document::{Node, Value};
 use super::files::{Files, Proxy, is_socket};
 use super::proxies::directives::{Directive, Scope};
-use crate::system::{Origin, Route, Sourced, System};
+use system::{Origin, Route, Sourced, System};
 
 const SOFTWARE: &str = "HAProxy 3.5";
 /// Numbers without a unit are milliseconds.
@@ -161,7 +161,7 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
 fn connections<'a>(sections: &'a [Section<'a>], system: &mut System) -> Option<Sourced<u32>> {
     let mut limit = |scope: Scope<'a>| {
         let (most, directive) = scope.number("maxconn", system)?;
-        (most > 0).then(|| Sourced::new(most.min(crate::notation::MAX_COUNT), directive.origin()))
+        (most > 0).then(|| Sourced::new(most.min(system::notation::MAX_COUNT), directive.origin()))
     };
     let (mut global, mut frontends) = (None, Vec::new());
     for (at, section) in sections.iter().enumerate() {

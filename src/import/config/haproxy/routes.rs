@@ -1,7 +1,7 @@
 //! Which requests the frontends of HAProxy give to which backend.
 
 use super::{Section, scope};
-use crate::system::Paths;
+use system::Paths;
 
 /// The positions of the backends with the paths that lead to them, in the order in which HAProxy tries them. A rule
 /// that does not depend on the path alone comes last, with all paths.

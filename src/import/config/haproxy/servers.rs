@@ -1,12 +1,13 @@
 //! The servers of a backend of HAProxy, with their options.
 
 use super::MILLIS;
-use crate::config::document::Node;
-use crate::config::files::Files;
-use crate::config::proxies::directives::{Directive, Scope, unread, valid};
-use crate::config::proxies::group::{PLAIN, Server};
-use crate::notation::{Words, units};
-use crate::system::System;
+use crate::document::Node;
+use crate::document::Notes;
+use crate::files::Files;
+use crate::proxies::directives::{Directive, Scope, unread, valid};
+use crate::proxies::group::{PLAIN, Server};
+use system::System;
+use system::notation::{Words, units};
 
 /// Active health checks.
 #[derive(Clone, PartialEq)]

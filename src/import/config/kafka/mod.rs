@@ -6,12 +6,14 @@ pub(super) use syntax::{flat, is_typical, part_by_name};
 
 use super::document::Node;
 use super::files::{Caller, Files, Format, Program, application, authority};
-use crate::notation::units::letters;
-use crate::notation::{Words, names};
-use crate::system::kafka::KafkaPart::{self, Broker, Consumer, Producer, Topic};
-use crate::system::kafka::{KAFKA_KEYS, KafkaSettings, KafkaValue};
-use crate::system::{Addition, Origin, Site, Sourced, System};
+use crate::document::Notes;
+use crate::document::Sites;
 use syntax::{leaves, relaxed, value};
+use system::kafka::KafkaPart::{self, Broker, Consumer, Producer, Topic};
+use system::kafka::{KAFKA_KEYS, KafkaSettings, KafkaValue};
+use system::notation::units::letters;
+use system::notation::{Words, names};
+use system::{Addition, Origin, Site, Sourced, System};
 
 /// Such a file is read by [`add`], together with all others.
 pub(super) static FORMAT: Format = Format::caller("Kafka", |_, _, _, _| {});

@@ -1,11 +1,11 @@
 //! How Kafka's files are recognised, and how their keys and values are written.
 
-use crate::config::document::{Node, Value};
-use crate::config::files::file_name;
-use crate::notation::Words;
-use crate::notation::units::{docker_bytes, letters};
-use crate::system::kafka::KafkaPart::{self, Consumer, Producer, Topic};
-use crate::system::kafka::{KAFKA_KEYS, KafkaValue, STATIC};
+use crate::document::{Node, Value};
+use crate::files::file_name;
+use system::kafka::KafkaPart::{self, Consumer, Producer, Topic};
+use system::kafka::{KAFKA_KEYS, KafkaValue, STATIC};
+use system::notation::Words;
+use system::notation::units::{docker_bytes, letters};
 
 const MILLIS: f64 = 1e6;
 /// Keys that only Kafka has, beside those of the table.

@@ -2,11 +2,12 @@
 
 use super::objects::Object;
 use super::{DEFAULTS, Objects, Workload, keda, pods};
-use crate::config::document::Node;
-use crate::config::files::Files;
-use crate::notation::{FlowMap, digits, guess, names, percent, units};
-use crate::system::{Autoscaler, Backlog, Origin, Sourced, System, Zero};
+use crate::document::Node;
+use crate::document::Notes;
+use crate::files::Files;
 use std::collections::BTreeMap;
+use system::notation::{FlowMap, digits, guess, names, percent, units};
+use system::{Autoscaler, Backlog, Origin, Sourced, System, Zero};
 
 /// The CPU request of a pod whose request is unknown, in cores: a guess, and its range.
 const REQUEST: [f64; 3] = [0.5, 0.1, 2.0];
@@ -195,7 +196,7 @@ impl<'a> Scaler<'a> {
             let text = "its target is at or above the CPU limit, so the service's own work never adds an instance";
             system.note_at(node, text);
         }
-        crate::config::illegal::autoscaler(self.behavior, system);
+        crate::illegal::autoscaler(self.behavior, system);
         let behavior = FlowMap::default()
             .with_some("up", rules(self.behavior.get("scaleUp"), self.paused.up))
             .with_some(

@@ -4,12 +4,12 @@ use super::objects::Objects;
 use super::pods::{containers, is_sidecar, keeps_running, spec};
 use super::variables::arguments;
 use super::{Manifests, Workload};
-use crate::config::document::Node;
-use crate::config::files::Files;
-use crate::config::parts::{self, Mention, Source};
+use crate::document::Node;
+use crate::files::Files;
+use crate::parts::{self, Mention, Source};
 
-use crate::system::System;
 use std::collections::BTreeMap;
+use system::System;
 
 impl Manifests {
     /// Reports where the settings of workloads may name other services.

@@ -2,8 +2,9 @@
 
 use super::autoscale::{Paused, Scaler, Target, note_other};
 use super::objects::Object;
-use crate::config::document::Node;
-use crate::system::{Backlog, System, Zero};
+use crate::document::Node;
+use crate::document::Notes;
+use system::{Backlog, System, Zero};
 
 pub(super) fn scaler<'a>(object: &'a Object, system: &mut System) -> Scaler<'a> {
     let (node, spec) = (&object.node, object.node.get("spec"));

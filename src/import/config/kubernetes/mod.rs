@@ -20,10 +20,10 @@ pub(super) use objects::{Objects, ROUTES};
 
 use super::document::Node;
 use super::files::Files;
-use crate::system::System;
-use crate::system::roles::Role;
 use std::collections::BTreeMap;
 use std::ops::Range;
+use system::System;
+use system::roles::Role;
 use workload::{WORKLOADS, Workload};
 
 /// Whose defaults apply where a manifest says nothing.

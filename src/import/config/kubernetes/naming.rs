@@ -3,13 +3,13 @@
 use super::objects::Objects;
 use super::pods::{image, main_container, pod};
 use super::{Workload, labels};
-use crate::config::files::Files;
-use crate::config::parts::{self, Running};
-use crate::config::traced::{Identity, Traced, reported_name};
-use crate::notation::names;
-use crate::system::System;
-use crate::system::roles::Role;
+use crate::files::Files;
+use crate::parts::{self, Running};
+use crate::traced::{Identity, Traced, reported_name};
 use std::collections::{BTreeMap, BTreeSet};
+use system::System;
+use system::notation::names;
+use system::roles::Role;
 
 /// Gives each workload the names of the Services that select it.
 pub(super) fn select(workloads: &mut [Workload<'_>], objects: &Objects) {

@@ -2,12 +2,12 @@
 
 use super::workload::runs_once;
 use super::{Objects, WORKLOADS, Workload, pods};
-use crate::config::document::Node;
-use crate::config::memory;
-use crate::notation::units;
-use crate::system::machines::{Kind, Room};
-use crate::system::{Sourced, System};
+use crate::document::Node;
+use crate::memory;
 use std::collections::BTreeSet;
+use system::machines::{Kind, Room};
+use system::notation::units;
+use system::{Sourced, System};
 
 pub(super) fn add(workloads: &[Workload<'_>], objects: &Objects, system: &mut System) {
     let mut placed = Vec::new();

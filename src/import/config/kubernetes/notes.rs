@@ -3,13 +3,14 @@
 use super::objects::{Object, Objects, ROUTES};
 use super::pods::{containers, limit, main_container};
 use super::{WORKLOADS, Workload};
-use crate::config::document::Node;
-use crate::config::document::unread::{self, harmless, note_unread};
-use crate::config::files::addresses;
-use crate::notation::Words;
-use crate::system::roles::is_monitoring;
-use crate::system::{System, Weight};
+use crate::document::Node;
+use crate::document::Notes;
+use crate::document::unread::{self, harmless, note_unread};
+use crate::files::addresses;
 use std::collections::BTreeMap;
+use system::notation::Words;
+use system::roles::is_monitoring;
+use system::{System, Weight};
 
 /// The kinds of Ingresses and of Istio that `mesh` reads.
 const RULES: Words = Words("Ingress VirtualService DestinationRule ServiceEntry IstioOperator");

@@ -1,9 +1,10 @@
 //! The objects of all manifests as a cluster would have them: each once, and in a namespace.
 
-use crate::config::document::{Node, unread};
-use crate::config::files::Files;
-use crate::system::{System, Weight};
+use crate::document::Notes;
+use crate::document::{Node, unread};
+use crate::files::Files;
 use std::collections::{BTreeMap, BTreeSet};
+use system::{System, Weight};
 
 /// The kinds of route in Gateway API.
 pub(crate) const ROUTES: [&str; 5] = ["HTTPRoute", "GRPCRoute", "TCPRoute", "TLSRoute", "UDPRoute"];

@@ -2,11 +2,11 @@
 
 use super::Workload;
 use super::objects::Objects;
-use crate::config::document::Node;
-use crate::notation::{FlowMap, Words, units};
-use crate::system::checks::GRPC_HEALTH_PATH;
-use crate::system::roles::is_monitoring;
-use crate::system::{Sourced, StartTimes};
+use crate::document::Node;
+use system::checks::GRPC_HEALTH_PATH;
+use system::notation::{FlowMap, Words, units};
+use system::roles::is_monitoring;
+use system::{Sourced, StartTimes};
 
 /// The template of an object's pods, or the pod that it is itself.
 pub(super) fn pod(object: &Node) -> &Node {

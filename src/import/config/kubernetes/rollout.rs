@@ -1,8 +1,10 @@
 //! How the pods of a workload are replaced: its strategy, its disruption budget and its tolerations.
 
 use super::{DEFAULTS, Objects, Workload, labels, pods};
-use crate::config::document::Node;
-use crate::system::{Origin, System};
+use crate::document::Node;
+use crate::document::Notes;
+use crate::illegal::note_illegal;
+use system::{Origin, System};
 
 /// `node-monitor-grace-period`: a toleration begins when a node has been silent for so many seconds.
 const NODE_TIMEOUT: u32 = 50;
@@ -60,7 +62,7 @@ fn add_rollout(workload: &Workload<'_>, system: &mut System) {
         keys += &format!(", progress_deadline: {seconds}s");
         if min_ready.integer() >= Some(seconds) {
             let text = "Kubernetes refuses a `progressDeadlineSeconds` that is not above `minReadySeconds`";
-            system.note_illegal(min_ready, text);
+            note_illegal(system, min_ready, text);
         }
     }
     let first = Some(stated.or(min_ready).or(deadline)).filter(|node| node.exists());
@@ -75,7 +77,8 @@ fn rolling_update(bounds: &Node, [surge, unavailable]: [&str; 2], system: &mut S
         .iter()
         .all(|bound| bound.trim_end_matches('%') == "0")
     {
-        system.note_illegal(
+        note_illegal(
+            system,
             bounds,
             "Kubernetes refuses a `maxSurge` and a `maxUnavailable` that are both 0",
         );

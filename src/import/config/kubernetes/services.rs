@@ -3,14 +3,15 @@
 use super::autoscale::Scaler;
 use super::pods::{self, containers, image, main_container};
 use super::{DEFAULTS, Objects, Workload, variables};
-use crate::config::document::Node;
-use crate::config::files::sockets::Mounts;
-use crate::config::files::{Container, Files, Network, Program, Version};
-use crate::notation::Words;
-use crate::system::checks::CheckKind;
-use crate::system::roles::add_role;
-use crate::system::{Origin, Service, Sourced, System};
+use crate::document::Node;
+use crate::document::Notes;
+use crate::files::sockets::Mounts;
+use crate::files::{Container, Files, Network, Program, Version};
 use std::collections::BTreeMap;
+use system::checks::CheckKind;
+use system::notation::Words;
+use system::roles::add_role;
+use system::{Origin, Service, Sourced, System};
 
 /// The smallest CPU limit that the kubelet sets: 1 ms of each 100 ms (`MilliCPUToQuota`).
 const MIN_CORES: f64 = 0.01;
@@ -206,7 +207,7 @@ impl Workload<'_> {
             system.service(name).cores.get_or_insert(limit);
         }
         if let Some((bytes, node)) = pods::memory_limit(self, objects) {
-            crate::config::memory::add_limit(name, bytes, node, system);
+            crate::memory::add_limit(name, bytes, node, system);
         }
         let service = system.service(name);
         let [cpu, bytes] = pods::requests(self, objects);
@@ -216,7 +217,7 @@ impl Workload<'_> {
         }
         service.placement.cpu = cpu.map(|(cores, node)| node.declares(cores));
         service.placement.memory =
-            bytes.map(|(bytes, node)| node.declares(crate::config::memory::written(bytes as u64)));
+            bytes.map(|(bytes, node)| node.declares(crate::memory::written(bytes as u64)));
         // A container that does not run is unready, with or without a probe.
         service.set(
             "discovery",

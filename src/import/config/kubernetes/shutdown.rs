@@ -2,10 +2,11 @@
 
 use super::Workload;
 use super::pods::{containers, main_container, spec};
-use crate::config::document::Node;
-use crate::config::files::file_name;
-use crate::notation::{Words, guess};
-use crate::system::{Origin, System};
+use crate::document::Node;
+use crate::document::Notes;
+use crate::files::file_name;
+use system::notation::{Words, guess};
+use system::{Origin, System};
 
 const DEFAULT_GRACE_SECONDS: u32 = 30;
 const SHELLS: Words = Words("sh bash ash dash ksh zsh");

@@ -2,7 +2,8 @@
 
 use super::Workload;
 use super::pods::{main_container, spec};
-use crate::system::{Addition, System};
+use crate::document::Sites;
+use system::{Addition, System};
 
 const CONTAINER: [(&str, &str); 4] = [
     ("cores", "resources.limits.cpu: {fraction}"),

@@ -3,9 +3,9 @@
 use super::Workload;
 use super::objects::{Object, Objects};
 use super::pods::pod;
-use crate::config::document::variables::MAX_LENGTH;
-use crate::config::document::{Node, Value};
-use crate::notation::units;
+use crate::document::variables::MAX_LENGTH;
+use crate::document::{Node, Value};
+use system::notation::units;
 
 /// Name, value and place.
 pub(super) type Variable<'a> = (String, String, &'a Node);

@@ -4,11 +4,11 @@ use super::autoscale::Scaler;
 use super::labels;
 use super::objects::{Object, Objects};
 use super::pods::pod;
-use crate::config::document::Node;
-use crate::config::files::Files;
-use crate::system::System;
-use crate::system::roles::Role;
+use crate::document::Node;
+use crate::files::Files;
 use std::collections::BTreeSet;
+use system::System;
+use system::roles::Role;
 
 /// The kinds that keep pods running.
 pub(super) const WORKLOADS: [&str; 8] = [

@@ -1,14 +1,15 @@
 //! What routing needs to know of a cluster: the ports of Services, which pods have a sidecar, and who calls whom.
 
 use super::membership::{self, Membership};
-use crate::config::document::Node;
-use crate::config::envoy::policy::Protocol;
-use crate::config::files::Files;
-use crate::config::kubernetes::{self, Objects};
-use crate::config::proxies::routes::Labels;
-use crate::notation::names;
-use crate::system::System;
+use crate::document::Node;
+use crate::document::Notes;
+use crate::envoy::policy::Protocol;
+use crate::files::Files;
+use crate::kubernetes::{self, Objects};
+use crate::proxies::routes::Labels;
 use std::collections::{BTreeMap, BTreeSet};
+use system::System;
+use system::notation::names;
 
 /// The objects of a cluster, with the names of their services in the model.
 pub(crate) struct Cluster<'a> {

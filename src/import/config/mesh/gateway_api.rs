@@ -4,13 +4,14 @@
 use super::Routes;
 use super::cluster::{Cluster, namespace};
 use super::istio::Istio;
-use crate::config::document::Node;
-use crate::config::envoy::policy::{self, Conditions, Limits, Policy, Retry};
-use crate::config::envoy::time;
-use crate::config::kubernetes::ROUTES;
-use crate::config::proxies::routes::{self, Layers, Route, Target};
-use crate::notation::{self, FlowMap, guess};
-use crate::system::{Paths, Slot, System};
+use crate::document::Node;
+use crate::document::Notes;
+use crate::envoy::policy::{self, Conditions, Limits, Policy, Retry};
+use crate::envoy::time;
+use crate::kubernetes::ROUTES;
+use crate::proxies::routes::{self, Layers, Route, Target};
+use system::notation::{self, FlowMap, guess};
+use system::{Paths, Slot, System};
 
 /// Adds each route, for each of its parents.
 pub(super) fn add<'a>(

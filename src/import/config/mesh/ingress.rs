@@ -2,12 +2,13 @@
 //! defaults are those of `controller/config/config.go`; the rest is nginx.
 
 use super::cluster::{Cluster, namespace};
-use crate::config::document::Node;
-use crate::config::document::unread::note_unread;
-use crate::config::nginx;
-use crate::config::proxies::routes::{self, Route, Target};
-use crate::notation::{FlowMap, MAX_COUNT, digits, guess};
-use crate::system::{Origin, Paths, Slot, Sourced, System};
+use crate::document::Node;
+use crate::document::Notes;
+use crate::document::unread::note_unread;
+use crate::nginx;
+use crate::proxies::routes::{self, Route, Target};
+use system::notation::{FlowMap, MAX_COUNT, digits, guess};
+use system::{Origin, Paths, Slot, Sourced, System};
 
 const PREFIX: &str = "nginx.ingress.kubernetes.io/";
 

@@ -2,8 +2,8 @@
 
 use super::cluster::Cluster;
 use super::membership::Membership;
-use crate::config::envoy::policy::Protocol;
-use crate::system::{Origin, System};
+use crate::envoy::policy::Protocol;
+use system::{Origin, System};
 
 pub(super) fn add(cluster: &Cluster<'_>, system: &mut System) {
     let is_meshed = |caller: &String| cluster.is_in(caller, Membership::Linkerd);

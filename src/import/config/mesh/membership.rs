@@ -1,6 +1,6 @@
 //! Which mesh the pods of a workload are in, by their own settings and those of their Namespace.
 
-use crate::config::document::Node;
+use crate::document::Node;
 
 /// What handles the calls of a pod.
 #[derive(Clone, Copy, PartialEq, Eq)]

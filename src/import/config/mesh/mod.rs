@@ -15,11 +15,12 @@ use super::document::Node;
 use super::files::Files;
 use super::kubernetes::Objects;
 use super::proxies::routes::{self, Route};
-use crate::system::System;
+use crate::document::Notes;
 use cluster::{Cluster, namespace};
 use istio::Istio;
 use membership::Membership;
 use std::collections::{BTreeMap, BTreeSet};
+use system::System;
 
 /// The caller in the settings of workloads.
 const USERS: &str = "";

@@ -1,9 +1,11 @@
 //! Routes that divide their requests by weight: among the versions of a service, or among services.
 
-use crate::config::files::{Files, Version};
-use crate::config::proxies::routes::{Route, Target};
-use crate::notation::Balancer;
-use crate::system::{Origin, Sourced, Split, System};
+use crate::document::Notes;
+use crate::files::{Files, Version};
+use crate::illegal::note_illegal;
+use crate::proxies::routes::{Route, Target};
+use system::notation::Balancer;
+use system::{Origin, Sourced, Split, System};
 
 /// The services of a route, each with the sum of its weights.
 pub(super) fn shares<'a>(route: &'a Route<'_>) -> Vec<(&'a str, u32)> {
@@ -68,7 +70,7 @@ pub(super) fn among_versions(route: &Route<'_>, to: &str, files: &Files, system:
         .is_some_and(|balancer| balancer.starts_with("{priority:"))
     {
         let text = "`outlierDetection` keeps the calls to each version in the caller's zone; the model has only the weights";
-        system.note_illegal(route.node, text);
+        note_illegal(system, route.node, text);
     }
     system.set(
         to,

@@ -1,7 +1,7 @@
 //! Joins the files of one nginx, so that upstreams and settings in one hold in the others.
 
-use crate::config::document::{Node, Value};
-use crate::config::files::{Caller, Files, file_name};
+use crate::document::{Node, Value};
+use crate::files::{Caller, Files, file_name};
 
 /// Puts files in the place of the `include` that names them. Those that none names are joined by the service that
 /// reads them, as its `nginx.conf` is then that of its image.

@@ -1,9 +1,10 @@
 //! What nginx refuses before it passes a request on: `limit_req`, `limit_conn` and `max_conns`.
 
 use super::upstream::Upstream;
-use crate::config::proxies::directives::{Directive, Scope, unread, valid};
-use crate::notation::{FlowMap, MAX_COUNT, Words, digits};
-use crate::system::{CallSettings, Slot, Sourced, System};
+use crate::document::Notes;
+use crate::proxies::directives::{Directive, Scope, unread, valid};
+use system::notation::{FlowMap, MAX_COUNT, Words, digits};
+use system::{CallSettings, Slot, Sourced, System};
 
 pub(super) fn add(
     scope: &Scope<'_>,

@@ -15,10 +15,10 @@ pub(super) use syntax::{is_typical, parse};
 use super::document::Node;
 use super::files::{Files, Proxy};
 use super::proxies::directives::{Directive, Scope};
-use crate::notation::{MAX_COUNT, Words};
-use crate::system::{Origin, Paths, Sourced, System};
 use pass::Pass;
 use processes::Processes;
+use system::notation::{MAX_COUNT, Words};
+use system::{Origin, Paths, Sourced, System};
 
 /// Numbers without a unit are seconds.
 const SECONDS: f64 = 1e9;

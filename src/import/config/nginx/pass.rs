@@ -2,11 +2,13 @@
 
 use super::upstream::Upstream;
 use super::{Block, Processes, SECONDS, by_default, limits};
-use crate::config::files::{Files, authority, is_loopback, is_socket};
-use crate::config::parts::Backend;
-use crate::config::proxies::directives::{Directive, Scope, unread};
-use crate::notation::{FlowMap, duration, guess, names, outcome_list};
-use crate::system::{Addition, CallSettings, Origin, Paths, Route, Slot, Sourced, System};
+use crate::document::Notes;
+use crate::document::Sites;
+use crate::files::{Files, authority, is_loopback, is_socket};
+use crate::parts::Backend;
+use crate::proxies::directives::{Directive, Scope, unread};
+use system::notation::{FlowMap, duration, guess, names, outcome_list};
+use system::{Addition, CallSettings, Origin, Paths, Route, Slot, Sourced, System};
 
 /// What the preset `nginx` retries, and counts against a server.
 const USUAL: &str = "[unavailable, timeout]";

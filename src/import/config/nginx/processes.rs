@@ -1,9 +1,11 @@
 //! Unless an upstream has a `zone` of shared memory, each worker process counts `max_conns` for itself.
 
 use super::Block;
-use crate::config::proxies::group::Group;
-use crate::notation::{MAX_COUNT, guess};
-use crate::system::{Addition, Origin, Sourced, System};
+use crate::document::Notes;
+use crate::document::Sites;
+use crate::proxies::group::Group;
+use system::notation::{MAX_COUNT, guess};
+use system::{Addition, Origin, Sourced, System};
 
 /// With `worker_processes auto`: the cores of a usual machine, and those of a large one.
 const USUAL_CORES: u32 = 8;

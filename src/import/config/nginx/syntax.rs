@@ -1,6 +1,6 @@
 //! The text of nginx's configuration as a tree, by `ngx_conf_read_token`.
 
-use crate::config::document::{Node, Value};
+use crate::document::{Node, Value};
 
 /// Blocks are nested no deeper; the content of deeper ones belongs to the last that is.
 const MAX_DEPTH: usize = 32;

@@ -1,13 +1,15 @@
 //! The servers to which nginx passes requests: how it picks one, and when it leaves one out.
 
 use super::{Block, Processes, SECONDS, by_default};
-use crate::config::document::Node;
-use crate::config::files::Files;
-use crate::config::parts::Backend;
-use crate::config::proxies::directives::{Directive, unread, valid};
-use crate::config::proxies::group::{self, Group, Method, PLAIN, Server};
-use crate::notation::{FlowMap, MAX_COUNT, units};
-use crate::system::{Addition, Sourced, System};
+use crate::document::Node;
+use crate::document::Notes;
+use crate::document::Sites;
+use crate::files::Files;
+use crate::parts::Backend;
+use crate::proxies::directives::{Directive, unread, valid};
+use crate::proxies::group::{self, Group, Method, PLAIN, Server};
+use system::notation::{FlowMap, MAX_COUNT, units};
+use system::{Addition, Sourced, System};
 
 /// What an export may add to each server.
 const OPTIONS: [(&str, &str); 3] = [

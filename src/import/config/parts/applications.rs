@@ -3,11 +3,11 @@
 
 use super::descriptions::leave_out;
 use super::likeness::{Likeness, likeness, most_like, only};
-use crate::config::files::{Files, project_name};
-use crate::notation::names;
-use crate::system::roles::{self, Role};
-use crate::system::{Service, System};
+use crate::files::{Files, project_name};
 use std::collections::BTreeSet;
+use system::notation::names;
+use system::roles::{self, Role};
+use system::{Service, System};
 
 /// What the files of one Spring or .NET application say about it.
 #[derive(Default)]

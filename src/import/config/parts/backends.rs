@@ -3,14 +3,15 @@
 
 use super::likeness::most_like;
 use super::settings::{ask, ask_for_alias, named_in_code};
-use crate::config::document::Node;
-use crate::config::files::addresses::is_local;
-use crate::config::files::{Files, is_loopback, is_socket};
-use crate::notation::names;
-use crate::system::machines::Placement;
-use crate::system::roles::Role;
-use crate::system::{Origin, System};
+use crate::document::Node;
+use crate::document::Notes;
+use crate::files::addresses::is_local;
+use crate::files::{Files, is_loopback, is_socket};
 use std::collections::BTreeSet;
+use system::machines::Placement;
+use system::notation::names;
+use system::roles::Role;
+use system::{Origin, System};
 
 /// The servers to which a proxy passes requests.
 #[derive(Clone, Copy)]

@@ -1,12 +1,13 @@
 //! Whether the mention of a host is a call, and of which service.
 
 use super::likeness::{likeness, most_like, only};
-use crate::config::document::Node;
-use crate::config::files::Files;
-use crate::config::files::addresses::{self as keys, Address, is_other_machine};
-use crate::notation::{Words, names};
-use crate::system::roles::{self, Role};
-use crate::system::{Origin, Service, System};
+use crate::document::Node;
+use crate::document::Notes;
+use crate::files::Files;
+use crate::files::addresses::{self as keys, Address, is_other_machine};
+use system::notation::{Words, names};
+use system::roles::{self, Role};
+use system::{Origin, Service, System};
 
 /// A text in the files of a service that may name another one.
 #[derive(Clone, Copy)]

@@ -1,8 +1,8 @@
 //! Whether a container is a service.
 
-use crate::config::files::Files;
-use crate::system::System;
-use crate::system::roles::{Role, runs_once};
+use crate::files::Files;
+use system::System;
+use system::roles::{Role, runs_once};
 
 /// What a manifest or a Compose file says about a container.
 pub(crate) struct Running<'a> {

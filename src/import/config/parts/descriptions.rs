@@ -1,13 +1,13 @@
 //! Chooses among the deployment files of a repository, which often describes one system several times.
 
 use super::likeness::{Likeness, likeness, without_version};
-use crate::config::files::folder;
-use crate::notation::units::letters;
-use crate::notation::{Words, names};
-use crate::system::roles::{self, Role};
-use crate::system::{System, Weight};
+use crate::files::folder;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
+use system::notation::units::letters;
+use system::notation::{Words, names};
+use system::roles::{self, Role};
+use system::{System, Weight};
 
 /// Manifests say more about failures than Compose files, so they are used if they have this share of the applications
 /// in those. They often lack the registry and the gateway, whose work Kubernetes does.

@@ -1,10 +1,10 @@
 //! Finds a service that goes by another name: `Basket.API`, `basketservice` and `shop-basket` are one.
 
-use crate::config::files::Files;
-use crate::notation::Words;
-use crate::notation::units::letters;
-use crate::system::{Service, System, telling_words};
+use crate::files::Files;
 use std::collections::BTreeSet;
+use system::notation::Words;
+use system::notation::units::letters;
+use system::{Service, System, telling_words};
 
 /// How alike two names are, from the least to the most.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

@@ -2,11 +2,12 @@
 
 use super::calls::{Mention, Source};
 use super::likeness::most_like;
-use crate::config::document::Node;
-use crate::config::files::Files;
-use crate::config::files::addresses::names_address;
-use crate::notation::Words;
-use crate::system::{Origin, Sourced, System};
+use crate::document::Node;
+use crate::document::Notes;
+use crate::files::Files;
+use crate::files::addresses::names_address;
+use system::notation::Words;
+use system::{Origin, Sourced, System};
 
 /// Reports the addresses in a section of Spring's settings, such as `spring.datasource.url` or an application's own.
 pub(crate) fn report_spring(

@@ -2,11 +2,11 @@
 
 use super::calls::{Mention, Source};
 use super::likeness::likeness;
-use crate::config::document::Node;
-use crate::config::files::Files;
-use crate::config::files::addresses::{addresses, names_address};
-use crate::system::{Service, System, roles};
+use crate::document::Node;
+use crate::files::Files;
+use crate::files::addresses::{addresses, names_address};
 use std::collections::{BTreeMap, BTreeSet};
+use system::{Service, System, roles};
 
 /// Reports the variables of all containers: each has its service, its name, its value and its place.
 pub(crate) fn report_variables(

@@ -1,10 +1,11 @@
 //! Settings that are lists of words, as HAProxy and nginx have them. Each knows whether a reader has taken it.
 
-use crate::config::document::Node;
-use crate::config::document::unread::{add_unread, harmless, malformed};
-use crate::notation::{Words, units};
-use crate::system::{Origin, System};
+use crate::document::Node;
+use crate::document::Notes;
+use crate::document::unread::{add_unread, harmless, malformed};
 use std::cell::Cell;
+use system::notation::{Words, units};
+use system::{Origin, System};
 
 pub(crate) struct Directive<'a> {
     pub(crate) node: &'a Node,

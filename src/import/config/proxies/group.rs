@@ -1,9 +1,10 @@
 //! A group of servers behind a proxy, as the instances of a service and its balancer.
 
-use crate::config::document::Node;
-use crate::notation::guess::{self, one_of};
-use crate::notation::{Balancer, MAX_COUNT};
-use crate::system::{Origin, Sourced, System};
+use crate::document::Node;
+use crate::document::Notes;
+use system::notation::guess::{self, one_of};
+use system::notation::{Balancer, MAX_COUNT};
+use system::{Origin, Sourced, System};
 
 #[derive(Clone, Copy)]
 pub(crate) struct Server {

@@ -1,8 +1,9 @@
 //! Routes, whatever proxy has them: which of them a call takes, and so which policy it has.
 
-use crate::config::document::Node;
-use crate::system::{CallSettings, Paths, Route as PathRoute, Slot, Sourced, System};
+use crate::document::Node;
+use crate::document::Notes;
 use std::collections::BTreeMap;
+use system::{CallSettings, Paths, Route as PathRoute, Slot, Sourced, System};
 
 pub(crate) const UNREACHABLE: &str =
     "this route is unreachable: an earlier one matches all requests";
@@ -140,13 +141,13 @@ pub(crate) fn add_settings(
             .flat_map(|route| route.by_path(to).into_iter().map(|one| (route.node, one)));
         let own: Vec<(&Node, PathRoute)> = own.collect();
         let in_order: Vec<&PathRoute> = own.iter().map(|(_, route)| route).collect();
-        let Some(widest) = crate::system::routes::widest(&in_order) else {
+        let Some(widest) = system::routes::widest(&in_order) else {
             continue;
         };
         let (mut taken, mut all) = (Vec::new(), Vec::new());
         for endpoint in &system.service(to).endpoints {
             let traced = endpoint.route.as_deref();
-            let route = traced.and_then(|traced| crate::system::routes::taking(&in_order, traced));
+            let route = traced.and_then(|traced| system::routes::taking(&in_order, traced));
             let route = route.unwrap_or(widest);
             taken.push(route);
             all.push(route.settings_for(&endpoint.name, traced));

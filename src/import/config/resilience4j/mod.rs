@@ -1,14 +1,15 @@
 //! Resilience4j (2.4) in Spring's settings. Each layer is its preset, and what the settings change about it.
 
 mod outcomes;
-pub(crate) mod sites;
+pub mod sites;
 
 pub(super) use outcomes::{Outcomes, Thrown};
 
 use super::document::Node;
-use crate::notation::guess::one_of;
-use crate::notation::{self, FlowMap, units};
-use crate::system::{CallSettings, Origin, Slot, System};
+use crate::document::Notes;
+use system::notation::guess::one_of;
+use system::notation::{self, FlowMap, units};
+use system::{CallSettings, Origin, Slot, System};
 
 /// Numbers without a unit are milliseconds.
 pub(super) const MILLIS: f64 = 1e6;

@@ -1,8 +1,8 @@
 //! The outcomes of a model for Java's exceptions and HTTP's status codes.
 
-use crate::config::document::Node;
-use crate::notation::{Words, units};
+use crate::document::Node;
 use std::fmt::{self, Display};
+use system::notation::{Words, units};
 
 /// A set of failures.
 #[derive(Clone, Copy, PartialEq, Eq)]

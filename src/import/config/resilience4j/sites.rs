@@ -1,12 +1,13 @@
 //! Where an export may add the settings that an instance takes from its configuration, or has by default.
 
 use super::Modules;
-use crate::config::document::Rows;
-use crate::system::System;
+use crate::document::Rows;
+use crate::document::Sites;
+use system::System;
 
 const WAIT: &str = "waitDuration: {time}";
 
-pub(crate) const RETRY: Rows = &[
+pub const RETRY: Rows = &[
     ("jitter", "randomizedWaitFactor: {fraction}"),
     (
         "backoff.exponential.factor",
@@ -15,7 +16,7 @@ pub(crate) const RETRY: Rows = &[
     ("attempts", "maxAttempts: {}"),
     ("backoff", WAIT),
 ];
-pub(crate) const CIRCUIT_BREAKER: Rows = &[
+pub const CIRCUIT_BREAKER: Rows = &[
     ("window.count", "slidingWindowSize: {}"),
     ("minimum_calls", "minimumNumberOfCalls: {}"),
     (
@@ -33,20 +34,20 @@ pub(crate) const CIRCUIT_BREAKER: Rows = &[
         "exponentialMaxWaitDurationInOpenState: {time}",
     ),
 ];
-pub(crate) const RATE_LIMIT: Rows = &[
+pub const RATE_LIMIT: Rows = &[
     ("cycles.limit", "limitForPeriod: {}"),
     ("cycles.period", "limitRefreshPeriod: {time}"),
     ("max_wait", "timeoutDuration: {time}"),
 ];
-pub(crate) const BULKHEAD: Rows = &[
+pub const BULKHEAD: Rows = &[
     ("max_concurrent", "maxConcurrentCalls: {}"),
     ("max_wait", "maxWaitDuration: {time}"),
 ];
-pub(crate) const TIME_LIMIT: Rows = &[("timeout", "timeoutDuration: {time}")];
-pub(crate) const THREAD_POOL: Rows = &[("queue", "queueCapacity: {}")];
+pub const TIME_LIMIT: Rows = &[("timeout", "timeoutDuration: {time}")];
+pub const THREAD_POOL: Rows = &[("queue", "queueCapacity: {}")];
 
 // An export adds one key at a time, so these are only for a whole block.
-pub(crate) const RETRY_MODES: Rows = &[
+pub const RETRY_MODES: Rows = &[
     ("jitter", "enableRandomizedWait: true"),
     (
         "backoff.exponential.initial",
@@ -58,7 +59,7 @@ pub(crate) const RETRY_MODES: Rows = &[
         "exponentialMaxWaitDuration: {time}",
     ),
 ];
-pub(crate) const BREAKER_MODES: Rows = &[
+pub const BREAKER_MODES: Rows = &[
     ("open_factor", "enableExponentialBackoff: true"),
     (
         "automatic_half_open",
@@ -69,11 +70,11 @@ pub(crate) const BREAKER_MODES: Rows = &[
         "transitionToStateAfterWaitDuration: CLOSED",
     ),
 ];
-pub(crate) const TIME_WINDOW: Rows = &[
+pub const TIME_WINDOW: Rows = &[
     ("window.time", "slidingWindowType: TIME_BASED"),
     ("window.time", "slidingWindowSize: {s}"),
 ];
-pub(crate) const THREADS: Rows = &[("max_concurrent", "maxThreadPoolSize: {}")];
+pub const THREADS: Rows = &[("max_concurrent", "maxThreadPoolSize: {}")];
 
 /// The layer that a module becomes, and its settings.
 fn settings(module: &str) -> (&'static str, Rows<'static>) {

@@ -2,12 +2,12 @@
 
 use super::settings::Settings;
 use super::texts;
-use crate::config::document::Node;
-use crate::config::files::Files;
-use crate::config::files::addresses::addresses;
-use crate::notation::units::{letters, nanos, positive};
-use crate::notation::{Words, duration};
-use crate::system::{CallSettings, Origin, Pool, Slot, Sourced, System};
+use crate::document::Node;
+use crate::files::Files;
+use crate::files::addresses::addresses;
+use system::notation::units::{letters, nanos, positive};
+use system::notation::{Words, duration};
+use system::{CallSettings, Origin, Pool, Slot, Sourced, System};
 
 /// Names of parameters, without punctuation: ADO.NET and MongoDB, Prisma and mysql2, pgx, Rails, Ecto.
 const SIZES: &str = "maximumpoolsize maxpoolsize connectionlimit poolmaxconns pool poolsize";

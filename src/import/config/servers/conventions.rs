@@ -6,11 +6,11 @@
 use super::Images;
 use super::names::{DATABASES, Kind, Naming, STORES, Target, Variable, is_about_load};
 use super::settings::Settings;
-use crate::config::document::unread::is_failure_handling;
-use crate::notation::guess::one_of;
-use crate::notation::units::nanos;
-use crate::notation::{FlowMap, Words, attempts, duration};
-use crate::system::{CallSettings, Origin, Pool, Runtime, Slot, Sourced, System, Weight};
+use crate::document::unread::is_failure_handling;
+use system::notation::guess::one_of;
+use system::notation::units::nanos;
+use system::notation::{FlowMap, Words, attempts, duration};
+use system::{CallSettings, Origin, Pool, Runtime, Slot, Sourced, System, Weight};
 
 struct Reader<'a> {
     settings: &'a Settings<'a>,

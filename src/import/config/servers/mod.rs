@@ -11,8 +11,6 @@ mod server;
 mod settings;
 mod sites;
 mod table;
-#[cfg(test)]
-mod tests;
 mod texts;
 
 pub(super) use connections::add as add_connection;
@@ -22,10 +20,10 @@ pub(super) use texts::parse;
 
 use super::document::{Node, unread};
 use super::files::{Caller, Files, Program, application};
-use crate::notation::Words;
-use crate::system::System;
 use settings::Settings;
 use std::collections::{BTreeMap, BTreeSet};
+use system::System;
+use system::notation::Words;
 
 /// The image of each service.
 type Images<'a> = BTreeMap<&'a str, &'a str>;

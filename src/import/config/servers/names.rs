@@ -1,10 +1,10 @@
 //! What the name of a variable says: which kind of setting it is, about whom, and in which unit.
 
 use super::settings::Settings;
-use crate::config::document::Node;
-use crate::config::files::addresses::addresses;
-use crate::notation::{Words, names};
-use crate::system::Origin;
+use crate::document::Node;
+use crate::files::addresses::addresses;
+use system::Origin;
+use system::notation::{Words, names};
 
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum Kind {

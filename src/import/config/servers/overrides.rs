@@ -1,9 +1,9 @@
 //! What the container of a Spring or .NET application sets over its files.
 
 use super::settings::Settings;
-use crate::config::document::{Node, Value};
-use crate::config::files::Files;
-use crate::notation::units::letters;
+use crate::document::{Node, Value};
+use crate::files::Files;
+use system::notation::units::letters;
 
 /// Options and variables, by their names without punctuation; the first of a name counts.
 pub(crate) struct Overrides<'a> {

@@ -2,10 +2,11 @@
 
 use super::settings::Settings;
 use super::texts;
-use crate::config::document::unread::malformed;
-use crate::notation::Words;
-use crate::notation::units::nanos;
-use crate::system::{Holding, Origin, Pool, Sourced, System};
+use crate::document::Notes;
+use crate::document::unread::malformed;
+use system::notation::Words;
+use system::notation::units::nanos;
+use system::{Holding, Origin, Pool, Sourced, System};
 
 struct Library {
     name: &'static str,

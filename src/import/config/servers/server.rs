@@ -3,9 +3,9 @@
 use super::settings::Settings;
 use super::table::{NODE, SERVERS, TOMCAT};
 use super::texts;
-use crate::config::document::Node;
-use crate::notation::Words;
-use crate::system::{Origin, Runtime, Sourced, System};
+use crate::document::Node;
+use system::notation::Words;
+use system::{Origin, Runtime, Sourced, System};
 
 pub(super) struct Server {
     /// With the version whose defaults these are.

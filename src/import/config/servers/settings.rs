@@ -1,12 +1,13 @@
 //! The settings of a program by name, from its options, its files and its variables.
 
 use super::{command, server, texts};
-use crate::config::document::unread::{harmless, note_unread, note_unread_by_name};
-use crate::config::document::{Node, Value};
-use crate::config::files::{Caller, Files, Program, file_name};
-use crate::notation::Words;
-use crate::notation::units::letters;
-use crate::system::{Sourced, System};
+use crate::document::Notes;
+use crate::document::unread::{harmless, note_unread, note_unread_by_name};
+use crate::document::{Node, Value};
+use crate::files::{Caller, Files, Program, file_name};
+use system::notation::Words;
+use system::notation::units::letters;
+use system::{Sourced, System};
 
 /// Variables whose values are further options.
 const OPTIONS: Words = Words(

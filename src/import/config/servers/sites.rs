@@ -3,9 +3,10 @@
 
 use super::server::Server;
 use super::settings::Settings;
-use crate::config::document::Node;
-use crate::notation::Words;
-use crate::system::{Addition, System};
+use crate::document::Node;
+use crate::document::Sites;
+use system::notation::Words;
+use system::{Addition, System};
 
 /// Programs, the word of the command that options may follow, and the options for threads and processes.
 const OPTIONS: [(&str, &str, &[&str]); 9] = [

@@ -3,7 +3,7 @@
 
 use super::server::{Count, Mode, Server};
 use super::texts;
-use crate::notation::Words;
+use system::notation::Words;
 
 const fn count(names: &'static str, default: u32) -> Count {
     let (names, default) = (Words(names), Some(default));

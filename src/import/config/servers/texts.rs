@@ -1,10 +1,10 @@
 //! The settings files of servers, and Dockerfiles. Each is recognised by its content, and becomes a flat map.
 
 use super::command;
-use crate::config::document::unread::harmless;
-use crate::config::document::{Node, Value};
-use crate::config::files::{Caller, Format, Program};
-use crate::notation::Words;
+use crate::document::unread::harmless;
+use crate::document::{Node, Value};
+use crate::files::{Caller, Format, Program};
+use system::notation::Words;
 
 pub(super) const DOCKERFILE: &str = "Dockerfile";
 pub(super) const PYTHON: &str = "gunicorn";

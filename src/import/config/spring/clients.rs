@@ -2,10 +2,11 @@
 //! JDBC. The versions are Spring Boot 3.5 and Spring Cloud 2025.0.
 
 use super::Application;
-use crate::config::document::Node;
-use crate::config::resilience4j::{MILLIS, Outcomes};
-use crate::notation::{FlowMap, attempts, units};
-use crate::system::{Calls, Origin, Slot, Sourced, System};
+use crate::document::Node;
+use crate::document::Notes;
+use crate::resilience4j::{MILLIS, Outcomes};
+use system::notation::{FlowMap, attempts, units};
+use system::{Calls, Origin, Slot, Sourced, System};
 
 const SECONDS: f64 = 1e9;
 

@@ -2,14 +2,15 @@
 //! variables and options of its container over them, and placeholders replaced.
 
 use super::properties::merge;
-use crate::config::document::{Node, Value};
-use crate::config::files::application::{self, name};
-use crate::config::files::{Caller, Files, file_name};
-use crate::config::servers::Overrides;
-use crate::notation::Words;
-use crate::notation::units::{flag, letters};
-use crate::system::System;
+use crate::document::Notes;
+use crate::document::{Node, Value};
+use crate::files::application::{self, name};
+use crate::files::{Caller, Files, file_name};
+use crate::servers::Overrides;
 use std::collections::BTreeMap;
+use system::System;
+use system::notation::Words;
+use system::notation::units::{flag, letters};
 
 /// A profile with one of these words in its name is assumed to be off, where no file says which are on.
 const OF_DEVELOPERS: Words =

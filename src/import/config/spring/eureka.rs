@@ -1,13 +1,14 @@
 //! `eureka.*` and the cache of `spring.cloud.loadbalancer`. `complete/eureka.rs` joins those of servers, instances and callers.
 
 use super::Application;
-use crate::config::document::Node;
-use crate::config::files::authority;
-use crate::config::resilience4j::MILLIS;
-use crate::config::servers::Overrides;
-use crate::system::eureka::{Eureka, SETTINGS, Setting, Unit};
-use crate::system::roles::is_called_at_startup;
-use crate::system::{Sourced, System};
+use crate::document::Node;
+use crate::document::Sites;
+use crate::files::authority;
+use crate::resilience4j::MILLIS;
+use crate::servers::Overrides;
+use system::eureka::{Eureka, SETTINGS, Setting, Unit};
+use system::roles::is_called_at_startup;
+use system::{Sourced, System};
 
 impl Application<'_> {
     pub(super) fn eureka(&self, system: &mut System) {

@@ -1,13 +1,14 @@
 //! The routes of Spring Cloud Gateway (5.0), with their filters.
 
 use super::{Application, nested};
-use crate::config::document::{Node, Value};
-use crate::config::files::authority;
-use crate::config::parts::Backend;
-use crate::config::resilience4j::{MILLIS, Outcomes, Thrown};
-use crate::notation::{self, FlowMap, Words};
-use crate::system::routes::prefix_of;
-use crate::system::{CallSettings, Origin, Paths, Route, Slot, Sourced, System};
+use crate::document::Notes;
+use crate::document::{Node, Value};
+use crate::files::authority;
+use crate::parts::Backend;
+use crate::resilience4j::{MILLIS, Outcomes, Thrown};
+use system::notation::{self, FlowMap, Words};
+use system::routes::prefix_of;
+use system::{CallSettings, Origin, Paths, Route, Slot, Sourced, System};
 
 /// The arguments of filters in their short form, `Retry=3,BAD_GATEWAY,GET`.
 const SHORT: [(&str, &str); 5] = [

@@ -1,15 +1,16 @@
 //! What Spring's settings may have, and a model lacks. The application's own keys are judged by their names.
 
 use super::Application;
-use crate::config::document::Node;
-use crate::config::document::unread::is_failure_handling;
-use crate::config::files::file_name;
-use crate::config::resilience4j::MILLIS;
-use crate::config::servers::is_about_load;
-use crate::notation::Words;
-use crate::notation::units::{is_same_name, nanos};
-use crate::system::System;
-use crate::system::roles::{NACOS_DISCOVERY, ROCKETMQ};
+use crate::document::Node;
+use crate::document::Notes;
+use crate::document::unread::is_failure_handling;
+use crate::files::file_name;
+use crate::resilience4j::MILLIS;
+use crate::servers::is_about_load;
+use system::System;
+use system::notation::Words;
+use system::notation::units::{is_same_name, nanos};
+use system::roles::{NACOS_DISCOVERY, ROCKETMQ};
 
 /// Libraries that decide where a call goes and when it fails, and that have no reader.
 const UNKNOWN: Words = Words("zuul ribbon hystrix druid dubbo sentinel seata");

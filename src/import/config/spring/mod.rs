@@ -13,9 +13,10 @@ use super::document::Node;
 use super::files::{Files, application};
 use super::parts::{by_name, named_in_code};
 use super::resilience4j::{MILLIS, Modules, Outcomes, Thrown};
-use crate::notation::names;
-use crate::notation::units::letters;
-use crate::system::{CallSettings, Calls, Slot, Sourced, System, Unmatched};
+use crate::document::Notes;
+use system::notation::names;
+use system::notation::units::letters;
+use system::{CallSettings, Calls, Slot, Sourced, System, Unmatched};
 
 pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut System) {
     let Some(from) = application::service(file, document, files, system) else {

@@ -1,7 +1,7 @@
 //! Settings in properties files (`java.util.Properties`), or with dots in their keys, as a tree.
 
-use crate::config::document::{Node, Value};
-use crate::notation::units::is_same_name;
+use crate::document::{Node, Value};
+use system::notation::units::is_same_name;
 
 /// The most parts of a key; further dots are a part of the last one.
 const MAX_DEPTH: usize = 40;

@@ -3,9 +3,9 @@
 use super::LibraryChange;
 use crate::export::numbers::filled;
 use crate::export::values::text;
-use crate::system::Note;
-use crate::system::eureka::{Party, SETTINGS, Setting};
 use serde_json::Value as Json;
+use system::Note;
+use system::eureka::{Party, SETTINGS, Setting};
 
 /// The changes of services, each given by its name and its `discovery` before and after.
 pub fn eureka_change(services: &[(&str, Json, Json)]) -> Option<LibraryChange> {

@@ -3,10 +3,10 @@
 use super::LibraryChange;
 use crate::export::numbers::filled;
 use crate::export::values::{entries, text};
-use crate::system::Note;
-use crate::system::kafka::{KAFKA_KEYS, KafkaValue, PROTOCOL};
 use serde_json::Value as Json;
 use std::collections::BTreeMap;
+use system::Note;
+use system::kafka::{KAFKA_KEYS, KafkaValue, PROTOCOL};
 
 /// The change between two values of a queue. Its lines are valid both as YAML and in a properties file.
 pub fn kafka_change(before: &Json, after: &Json) -> Option<LibraryChange> {

@@ -1,7 +1,7 @@
 //! Where each library has the settings of a policy. The keys are those that its reader lets an export add.
 
 use super::layers::Part;
-use crate::config::keys::{Rows, envoy, istio, resilience4j};
+use config::keys::{Rows, envoy, istio, resilience4j};
 
 /// A library or proxy whose keys are known.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -6,18 +6,18 @@ mod eureka;
 mod kafka;
 mod keys;
 mod layers;
-mod names;
+pub mod names;
 
 pub use eureka::eureka_change;
 pub use kafka::kafka_change;
 pub use names::native_name;
 
 use super::numbers::filled;
-use crate::system::Note;
 use keys::{Library, Place};
 use layers::{ATTEMPTS, Layer, Part, entries, layers_of, number, preset_of};
 use serde_json::Value as Json;
 use std::collections::BTreeMap;
+use system::Note;
 
 /// What changes in the configuration of one library.
 #[derive(Debug)]

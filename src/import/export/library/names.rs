@@ -2,7 +2,7 @@
 
 use super::keys::Library;
 use super::layers::Part;
-use crate::system::kafka::KAFKA_KEYS;
+use system::kafka::KAFKA_KEYS;
 
 /// By preset and key, for software whose files are not written.
 #[rustfmt::skip]
@@ -55,30 +55,4 @@ pub fn native_name(preset: &str, key: &str) -> Option<&'static str> {
     names
         .next()
         .filter(|first| names.all(|other| other == *first))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::native_name;
-
-    #[test]
-    fn a_key_has_the_name_of_its_software_unless_that_has_several() {
-        for (preset, key, expected) in [
-            ("kafka", "ack_timeout", Some("max.poll.interval.ms")),
-            (
-                "resilience4j",
-                "1.circuit_breaker.open_for",
-                Some("waitDurationInOpenState"),
-            ),
-            ("resilience4j", "bulkhead.max_wait", Some("maxWaitDuration")),
-            (
-                "eureka",
-                "discovery.loadbalancer_cache_ttl",
-                Some("spring.cloud.loadbalancer.cache.ttl"),
-            ),
-            ("envoy", "timeout", None),
-        ] {
-            assert_eq!(native_name(preset, key), expected);
-        }
-    }
 }

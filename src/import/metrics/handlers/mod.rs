@@ -13,10 +13,10 @@ use super::order::{self, Timed};
 use super::silent;
 use super::timeline::{Timeline, merged};
 use super::traffic::Traffic;
-use crate::notation::Distribution;
-use crate::system::machines::Kind;
-use crate::system::{Endpoint, GapKind, Need, Origin, Pool, Queue, Sourced, Step, System};
 use std::collections::BTreeMap;
+use system::machines::Kind;
+use system::notation::Distribution;
+use system::{Endpoint, GapKind, Need, Origin, Pool, Queue, Sourced, Step, System};
 
 /// Calls take at most this multiple of their request only because the means are of different requests.
 const MAX_CALLS: f64 = 1.25;

@@ -1,11 +1,11 @@
 //! The part of an operation's own time in which it waits, and whether it holds a connection then.
 
 use super::{Evidence, Handler};
-use crate::metrics::calls::Call;
-use crate::metrics::series::seconds;
-use crate::metrics::timeline::merged;
-use crate::notation::digits;
-use crate::system::{CpuShare, GapKind, Origin, Pool, System};
+use crate::calls::Call;
+use crate::series::seconds;
+use crate::timeline::merged;
+use system::notation::digits;
+use system::{CpuShare, GapKind, Origin, Pool, System};
 
 /// Up to this share of a service's own time is a `wait`. That keeps the CPU time of each route, which one `cpu_share`
 /// cannot, and a `slow` fault still has most of its effect.

@@ -1,10 +1,10 @@
 //! The part of an operation's own time that is work on a CPU.
 
 use super::{Evidence, Handler};
-use crate::metrics::regression::divide;
-use crate::metrics::series::{Period, seconds};
-use crate::metrics::timeline::{Timeline, merged};
-use crate::system::{CpuShare, IDLE, System};
+use crate::regression::divide;
+use crate::series::{Period, seconds};
+use crate::timeline::{Timeline, merged};
+use system::{CpuShare, IDLE, System};
 
 /// The nanoseconds of CPU time that a request may need outside of its duration, if that is shorter. More is idle work.
 const OUTSIDE: f64 = 5e6;

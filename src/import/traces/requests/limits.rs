@@ -2,11 +2,11 @@
 //! of workers that make calls, and locks. A wait for one looks like the handler's own time, or like a slow callee.
 
 use super::{Call, Request, Requests, Target};
-use crate::system::CallLimit;
 use recordings::occupancy::{AtLevel, MAX_HANDOVER_NS, Occupancy, Stay};
 use recordings::quantiles::median;
 use recordings::spans::{CLOCK_ERROR_NS, Name, Place, is_whole_tick};
 use std::collections::BTreeMap;
+use system::CallLimit;
 
 /// With fewer requests that show a limit, it may be chance.
 const MIN_REQUESTS: usize = 10;

@@ -9,11 +9,11 @@ use super::clean::{LeftOut, blame_callers, shorten_names, users_only};
 use super::irregular::{Irregularities, background, only_clients, without_fragments};
 use super::redelivery::Deliveries;
 use super::tree::Tree;
-use crate::system::CallLimit;
-use crate::system::data::EndpointKind;
 use recordings::effects;
 use recordings::spans::{CLOCK_ERROR_NS, Name, Names, Place, Role, Span, SpanKind, Spans};
 use std::collections::{BTreeMap, BTreeSet};
+use system::CallLimit;
+use system::data::EndpointKind;
 
 /// An operation of a service, by its number in [`Requests::endpoints`].
 pub(crate) type EndpointId = u32;
@@ -33,7 +33,7 @@ pub(crate) struct Endpoint {
 
 /// The target of a call or a message.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(crate) enum Target {
+pub enum Target {
     Endpoint(EndpointId),
     /// A message to this queue.
     Queue(Name),
@@ -41,26 +41,26 @@ pub(crate) enum Target {
 
 /// A call or a message of one handler. Times are nanoseconds.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct Call {
-    pub(crate) target: Target,
-    pub(crate) start: u64,
-    pub(crate) end: u64,
-    pub(crate) failed: bool,
+pub struct Call {
+    pub target: Target,
+    pub start: u64,
+    pub end: u64,
+    pub failed: bool,
     /// Whether the caller got the status of a response.
-    pub(crate) answered: bool,
+    pub answered: bool,
     /// See [`Span::subject`].
-    pub(crate) subject: u16,
-    pub(crate) role: Role,
+    pub subject: u16,
+    pub role: Role,
     /// How much longer the caller waited than the callee worked, if both were recorded.
-    pub(crate) transit: Option<u64>,
+    pub transit: Option<u64>,
     /// The request that it caused, by its position in [`Requests::all`].
-    pub(crate) callee: Option<u32>,
+    pub callee: Option<u32>,
     /// When the handler asked for a connection for it, and when it got one.
-    pub(crate) connect: Option<[u64; 2]>,
+    pub connect: Option<[u64; 2]>,
     /// How long it waited for a [`CallLimit`] before its start.
-    pub(crate) queued: u64,
+    pub queued: u64,
     /// Whether it is a message that was still being sent when the handler went on.
-    pub(crate) in_background: bool,
+    pub in_background: bool,
 }
 
 impl Call {

@@ -3,7 +3,7 @@
 //! They are read like models, with the same diagnostics. Whether a path exists in the model, and whether a
 //! metric exists, is checked when a cell is loaded.
 
-mod axis;
+pub mod axis;
 mod design;
 pub(crate) mod scenario;
 mod shape;

@@ -1,10 +1,8 @@
 //! Durations, rates, ratios and counts as values of a model, each within its range.
 
 mod bytes;
-mod number;
-mod ratio;
-#[cfg(test)]
-mod tests;
+pub mod number;
+pub mod ratio;
 
 pub(crate) use bytes::Bytes;
 pub(crate) use number::{CoreCount, Count, Number, PositiveNumber};
@@ -44,7 +42,7 @@ impl Value for Duration {
 
 /// Per second, at least 0.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(crate) struct Rate(pub(crate) f64);
+pub struct Rate(pub f64);
 
 impl Value for Rate {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
@@ -73,7 +71,7 @@ macro_rules! restricted {
     ($(#[$doc:meta])* $name:ident($plain:ty): $base:ty, $expected:literal, $is_valid:expr) => {
         $(#[$doc])*
         #[derive(Clone, Copy, PartialEq, Debug)]
-        pub(crate) struct $name(pub(crate) $plain);
+        pub struct $name(pub $plain);
 
         impl Value for $name {
             fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {

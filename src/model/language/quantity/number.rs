@@ -8,7 +8,7 @@ use serde_json::Value as Json;
 
 /// A whole number in a range.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct Count<const MIN: u32, const MAX: u32>(pub(crate) u32);
+pub struct Count<const MIN: u32, const MAX: u32>(pub u32);
 
 impl<const MIN: u32, const MAX: u32> Value for Count<MIN, MAX> {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
@@ -55,7 +55,7 @@ fn read_whole(node: &Node, min: u64, max: u64, cx: &mut Reader<'_>) -> Option<u6
 
 /// A number above 0.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(crate) struct PositiveNumber(pub(crate) f64);
+pub struct PositiveNumber(pub f64);
 
 impl Value for PositiveNumber {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {
@@ -69,7 +69,7 @@ impl Value for PositiveNumber {
 
 /// A number of at least `MIN`.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(crate) struct Number<const MIN: u32 = 0>(pub(crate) f64);
+pub struct Number<const MIN: u32 = 0>(pub f64);
 
 impl<const MIN: u32> Value for Number<MIN> {
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self> {

@@ -10,7 +10,7 @@ const ALLOWED: &str = "a ratio is 0 to 1, or 0% to 100%, such as `0.2` or `20%`"
 
 /// 0..=1, written as a number or in per cent.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(crate) struct Ratio(pub(crate) f64);
+pub struct Ratio(pub f64);
 
 /// A ratio of at least 1, in whole per cent.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -5,7 +5,7 @@
 //! reported.
 
 mod collections;
-mod optional;
+pub mod optional;
 
 use crate::language::defs::{Defs, parsed};
 use crate::syntax::files::Files;
@@ -20,7 +20,7 @@ use serde_json::Value as Json;
 use std::ops::Deref;
 
 /// Something that can be written in a model.
-pub(crate) trait Value: Sized {
+pub trait Value: Sized {
     /// Reads it; `None` after a problem that leaves no usable value.
     fn read(node: &Node, cx: &mut Reader<'_>) -> Option<Self>;
 
@@ -35,13 +35,13 @@ pub(crate) trait Value: Sized {
 }
 
 /// What is gathered while a model is read.
-pub(crate) struct Reader<'a> {
+pub struct Reader<'a> {
     pub(crate) files: &'a dyn Files,
     /// Policies of other crates that a model may name.
     pub(crate) registry: &'a Registry,
     /// Help for a key in the wrong map; only the whole language knows the right one.
     pub(crate) belongs: fn(&str) -> Option<String>,
-    pub(crate) problems: Vec<Problem>,
+    pub problems: Vec<Problem>,
     /// How files were read, where the model does not show it.
     pub(crate) notes: Vec<Problem>,
     /// The number of steps read so far.
@@ -69,7 +69,7 @@ pub(crate) struct Reader<'a> {
 }
 
 impl<'a> Reader<'a> {
-    pub(crate) fn new(
+    pub fn new(
         files: &'a dyn Files,
         registry: &'a Registry,
         belongs: fn(&str) -> Option<String>,

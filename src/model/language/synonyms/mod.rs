@@ -2,17 +2,15 @@
 //! unknown key that is one of them leads to the right one.
 
 mod misplaced;
-mod table;
-#[cfg(test)]
-mod tests;
+pub mod table;
 
 pub(crate) use misplaced::{Places, belongs, places};
 use table::ENTRIES;
 
 /// Names of one meaning.
-struct Synonyms {
+pub struct Synonyms {
     /// The other names, separated by commas.
-    names: &'static str,
+    pub names: &'static str,
     /// The keys that may be meant, the most likely first.
     keys: &'static [&'static str],
     /// Where it is in a model, in Markdown.
@@ -38,7 +36,7 @@ const UNITS: [(&str, &str); 14] = [
 ];
 
 /// Only letters and digits, in lower case: `maxThreads`, `max_threads` and `max threads` are equal.
-fn normalized(name: &str) -> String {
+pub fn normalized(name: &str) -> String {
     let letters = name.chars().filter(|c| c.is_alphanumeric());
     letters.flat_map(char::to_lowercase).collect()
 }
@@ -71,7 +69,7 @@ fn split_unit(name: &str) -> Option<(&str, &'static str)> {
 }
 
 /// The key among `known` that another name means.
-pub(crate) fn meant<'k>(name: &str, known: &[&'k str]) -> Option<&'k str> {
+pub fn meant<'k>(name: &str, known: &[&'k str]) -> Option<&'k str> {
     if let Some((name, _)) = split_unit(name) {
         let same = known.iter().find(|key| normalized(key) == normalized(name));
         if let Some(key) = same.copied().or_else(|| meant(name, known)) {
@@ -85,11 +83,7 @@ pub(crate) fn meant<'k>(name: &str, known: &[&'k str]) -> Option<&'k str> {
 
 /// Help for an unknown key that is another name for something, where `known` keys are allowed. `doc` gives the
 /// documentation of one of these.
-pub(crate) fn advice(
-    name: &str,
-    known: &[&str],
-    doc: &dyn Fn(&str) -> &'static str,
-) -> Option<String> {
+pub fn advice(name: &str, known: &[&str], doc: &dyn Fn(&str) -> &'static str) -> Option<String> {
     let unit = split_unit(name);
     let Some(key) = meant(name, known) else {
         let entry = find(name).or_else(|| find(unit?.0))?;
@@ -111,7 +105,7 @@ pub(crate) fn advice(
 }
 
 /// The first clause of a documentation, as a part of a sentence.
-fn summary(doc: &str) -> String {
+pub fn summary(doc: &str) -> String {
     let doc = doc.trim();
     let end = doc.find([';', ':']).into_iter().chain(doc.find(". "));
     let clause = &doc[..end.min().unwrap_or(doc.len())];

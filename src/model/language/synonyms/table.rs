@@ -7,7 +7,7 @@ const fn entry(names: &'static str, keys: &'static [&'static str], here: &'stati
 }
 
 #[rustfmt::skip]
-pub(super) const ENTRIES: &[Synonyms] = &[
+pub const ENTRIES: &[Synonyms] = &[
     // Services
     entry("replicas, replica count, pods, pod, containers, copies, desired count, instance count", &["instances"],
         "`instances` of a service"),

@@ -12,13 +12,13 @@ use policy::config::LayerConfig;
 
 /// The answer of a handler, a part of one, or a call. Times are in nanoseconds.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(super) struct Answer {
+pub struct Answer {
     /// The probability of success.
-    pub(super) ok: f64,
+    pub ok: f64,
     /// The mean time until the answer, or the median if there is no finite mean.
-    pub(super) typical: f64,
+    pub typical: f64,
     /// The minimum time until the answer.
-    pub(super) least: f64,
+    pub least: f64,
     /// The mean time of the handler's own work.
     pub(super) work: f64,
     /// The mean time for which a blocking handler holds its worker.
@@ -27,15 +27,15 @@ pub(super) struct Answer {
 
 /// The answers of all endpoints and calls.
 #[derive(Clone)]
-pub(super) struct Answers {
+pub struct Answers {
     /// By site: the time there and back.
     network: Vec<Time>,
     /// By site: the share of attempts that limits let pass.
     admitted: Vec<f64>,
     /// By endpoint.
-    pub(super) of: Vec<Answer>,
+    pub of: Vec<Answer>,
     /// By site: the answer to one attempt, including the network.
-    pub(super) attempt: Vec<Answer>,
+    pub attempt: Vec<Answer>,
     /// By site: the answer to the call, including its policy.
     pub(super) call: Vec<Answer>,
 }
@@ -97,7 +97,7 @@ impl Answer {
 impl Answers {
     /// Computes each endpoint from its callees, in several rounds where calls form a cycle. If the times still
     /// grow after the last round, they are infinite.
-    pub(super) fn new(graph: &Graph<'_>) -> Self {
+    pub fn new(graph: &Graph<'_>) -> Self {
         let links = LinkLatencies::new(graph);
         let network: Vec<Time> = graph
             .sites

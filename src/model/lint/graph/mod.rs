@@ -10,7 +10,7 @@ use policy::config::{LayerConfig, Span};
 use std::ops::Range;
 
 /// Endpoints, and the calls between them.
-pub(super) struct Graph<'m> {
+pub struct Graph<'m> {
     pub(super) model: &'m Model,
     /// The share of hits in caches of keys, which depends on earlier requests; and whether there is such a cache.
     hits: f64,
@@ -133,7 +133,7 @@ impl<'m> Graph<'m> {
     }
 
     /// The graph of a model whose reads have already become calls.
-    pub(super) fn with_hits(model: &'m Model, hits: f64) -> Self {
+    pub fn with_hits(model: &'m Model, hits: f64) -> Self {
         let mut first = Vec::with_capacity(model.services.len());
         let mut count = 0;
         for service in &model.services {

@@ -8,8 +8,8 @@ pub(crate) use table::truncated;
 
 /// A value of the tree.
 #[derive(Clone, Debug)]
-pub(crate) struct Node {
-    pub(crate) kind: NodeKind,
+pub struct Node {
+    pub kind: NodeKind,
     /// From the first to the last byte.
     pub(crate) extent: Span,
     /// The place for messages: the value itself if it is on one line, else its key or its first entry.
@@ -17,7 +17,7 @@ pub(crate) struct Node {
 }
 
 #[derive(Clone, Debug)]
-pub(crate) enum NodeKind {
+pub enum NodeKind {
     /// Nothing, `~` or `null`.
     Null,
     /// A value that was reported already; nothing more is said about it.
@@ -29,14 +29,14 @@ pub(crate) enum NodeKind {
 }
 
 #[derive(Clone, Debug)]
-pub(crate) struct Scalar {
+pub struct Scalar {
     pub(crate) text: String,
     /// Whether it stands without quotes, and so may be a number.
-    pub(crate) plain: bool,
+    pub plain: bool,
 }
 
 #[derive(Clone, Debug)]
-pub(crate) struct Key {
+pub struct Key {
     pub(crate) text: String,
     pub(crate) span: Span,
 }
@@ -57,7 +57,7 @@ impl Node {
     }
 
     /// A scalar in place of a value that was not written, such as a default.
-    pub(crate) fn plain(text: &str, span: Span) -> Self {
+    pub fn plain(text: &str, span: Span) -> Self {
         let text = text.to_owned();
         Self::new(NodeKind::Scalar(Scalar { text, plain: true }), span)
     }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 /// A list that is cheap to copy: a model is read again for each scenario and each deployment, and only a few of its
 /// values differ.
 #[derive(Clone, Debug)]
-pub(crate) struct SharedList<T>(Arc<Vec<T>>);
+pub struct SharedList<T>(Arc<Vec<T>>);
 
 impl<T> From<Vec<T>> for SharedList<T> {
     fn from(items: Vec<T>) -> Self {

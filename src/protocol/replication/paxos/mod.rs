@@ -23,8 +23,8 @@
 //! # Snapshots
 //! None are taken, because version 0.2.4 of the crate can include undecided entries in them.
 
-mod link;
-mod store;
+pub mod link;
+pub mod store;
 
 use super::disk::Disk;
 use super::{

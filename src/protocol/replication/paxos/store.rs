@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 /// An entry for the crate.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) struct Slot(pub(super) Entry);
+pub struct Slot(pub(super) Entry);
 
 impl storage::Entry for Slot {
     type Snapshot = NoSnapshot;

@@ -35,9 +35,9 @@ impl Stable {
 }
 
 #[derive(Debug)]
-pub(super) struct Disk {
+pub struct Disk {
     /// The contents with all writes applied.
-    live: Stable,
+    pub live: Stable,
     stable_committed: u64,
     /// How to undo the writes that are not stable, with the forced write that makes them stable.
     undo: VecDeque<(Token, Undo)>,
@@ -60,7 +60,7 @@ enum Undo {
 }
 
 impl Disk {
-    pub(super) fn new(stable: Stable) -> Self {
+    pub fn new(stable: Stable) -> Self {
         Self {
             stable_committed: stable.committed,
             live: stable,
@@ -79,11 +79,11 @@ impl Disk {
         self.live.committed
     }
 
-    pub(super) fn log(&self) -> &Log {
+    pub fn log(&self) -> &Log {
         &self.live.log
     }
 
-    pub(super) fn stable(&self) -> Stable {
+    pub fn stable(&self) -> Stable {
         let mut stable = self.live.clone();
         for (_, undo) in self.undo.iter().rev() {
             stable.undo(undo.clone());
@@ -93,7 +93,7 @@ impl Disk {
     }
 
     /// The last index that is stable, and not about to be overwritten.
-    pub(super) fn last_stable(&self) -> u64 {
+    pub fn last_stable(&self) -> u64 {
         let lengths = self.undo.iter().filter_map(|(_, undo)| match undo {
             Undo::Length(length) => Some(*length),
             Undo::Promise(_) | Undo::Cut(_) => None,
@@ -102,23 +102,23 @@ impl Disk {
     }
 
     /// Sets the last committed index, which becomes stable with the next forced write.
-    pub(super) fn commit(&mut self, upto: u64) {
+    pub fn commit(&mut self, upto: u64) {
         self.live.committed = upto;
     }
 
-    pub(super) fn promise(&mut self, epoch: Term) {
+    pub fn promise(&mut self, epoch: Term) {
         let before = core::mem::replace(&mut self.live.promised, epoch);
         self.undo.push_back((self.next, Undo::Promise(before)));
     }
 
     /// Appends the record of an epoch; returns its index.
-    pub(super) fn begin(&mut self, epoch: Term) -> u64 {
+    pub fn begin(&mut self, epoch: Term) -> u64 {
         self.before_append();
         self.live.log.begin(epoch);
         self.live.log.last()
     }
 
-    pub(super) fn push(&mut self, entry: Entry) {
+    pub fn push(&mut self, entry: Entry) {
         self.before_append();
         self.live.log.push(entry);
     }
@@ -126,7 +126,7 @@ impl Disk {
     /// Copies a batch that follows a position which both logs contain. The first entry that differs is truncated
     /// together with all that follow it. Returns whether anything was written, or `None` if
     /// the batch contradicts committed entries, which are never overwritten.
-    pub(super) fn merge(&mut self, batch: &Batch) -> Option<bool> {
+    pub fn merge(&mut self, batch: &Batch) -> Option<bool> {
         let mut written = false;
         for (index, entry) in batch.indexed() {
             if index <= self.live.log.base() {
@@ -160,7 +160,7 @@ impl Disk {
     }
 
     /// Requests a forced write of everything written so far.
-    pub(super) fn force(&mut self, out: &mut Vec<Action>) -> Token {
+    pub fn force(&mut self, out: &mut Vec<Action>) -> Token {
         let token = self.next;
         if self.forcing.is_some() {
             self.requested = true;
@@ -171,7 +171,7 @@ impl Disk {
     }
 
     /// A forced write has completed; returns `false` if it was not in progress.
-    pub(super) fn forced(&mut self, token: Token, out: &mut Vec<Action>) -> bool {
+    pub fn forced(&mut self, token: Token, out: &mut Vec<Action>) -> bool {
         let Some((_, committed)) = self.forcing.take_if(|forcing| forcing.0 == token) else {
             return false;
         };
@@ -185,7 +185,7 @@ impl Disk {
         true
     }
 
-    pub(super) fn crash(&mut self) {
+    pub fn crash(&mut self) {
         while let Some((_, undo)) = self.undo.pop_back() {
             self.live.undo(undo);
         }
@@ -210,77 +210,5 @@ impl Disk {
         }
         let length = self.live.log.last();
         self.undo.push_back((self.next, Undo::Length(length)));
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// A disk with the record of epoch 3 and entry 2, stable.
-    fn disk() -> Disk {
-        let mut disk = Disk::new(Stable::default());
-        let out = &mut Vec::new();
-        disk.promise(Term(3));
-        disk.begin(Term(3));
-        disk.push(Entry(2));
-        let token = disk.force(out);
-        assert!(disk.forced(token, out));
-        assert_eq!(disk.last_stable(), 2);
-        disk
-    }
-
-    #[test]
-    fn a_crash_takes_back_what_is_not_stable() {
-        let mut disk = disk();
-        let before = disk.stable();
-        let mut other = Log::default();
-        other.begin(Term(5));
-        other.push(Entry(9));
-        other.push(Entry(8));
-        disk.promise(Term(5));
-        assert_eq!(disk.merge(&other.batch(0, 9)), Some(true));
-        assert_eq!(disk.log(), &other);
-        disk.push(Entry(7));
-        disk.promise(Term(6));
-        assert_eq!(disk.stable(), before);
-        assert_eq!(disk.last_stable(), 0);
-        disk.crash();
-        assert_eq!(disk.live, before);
-    }
-
-    #[test]
-    fn what_comes_during_a_forced_write_waits_for_the_next() {
-        let mut disk = disk();
-        let mut out = Vec::new();
-        disk.push(Entry(3));
-        let first = disk.force(&mut out);
-        disk.push(Entry(4));
-        disk.commit(3);
-        let second = disk.force(&mut out);
-        disk.push(Entry(5));
-        assert_eq!(disk.force(&mut out), second);
-        assert_eq!(out, [Action::Force(first)]);
-        assert!(disk.forced(first, &mut out));
-        assert_eq!(out, [Action::Force(first), Action::Force(second)]);
-        let stable = disk.stable();
-        assert_eq!((stable.end().index, stable.committed), (3, 0));
-        disk.push(Entry(6));
-        assert!(!disk.forced(first, &mut out));
-        assert!(disk.forced(second, &mut out));
-        let stable = disk.stable();
-        assert_eq!((stable.end().index, stable.committed), (5, 3));
-        disk.crash();
-        assert_eq!(disk.live, stable);
-    }
-
-    #[test]
-    fn what_is_committed_is_not_taken_back() {
-        let mut disk = disk();
-        disk.commit(2);
-        let mut other = Log::default();
-        other.begin(Term(5));
-        assert_eq!(disk.merge(&other.batch(0, 9)), None);
-        assert_eq!(disk.log().end().epoch, Term(3));
     }
 }

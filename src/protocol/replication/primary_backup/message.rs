@@ -41,12 +41,12 @@ impl Batch {
     }
 
     /// The entries with their indices.
-    pub(super) fn indexed(&self) -> impl Iterator<Item = (u64, Entry)> {
+    pub fn indexed(&self) -> impl Iterator<Item = (u64, Entry)> {
         (self.after.index + 1..).zip(self.entries.iter().copied())
     }
 
     /// The run of one of its entries.
-    pub(super) fn run_at(&self, index: u64) -> Option<Run> {
+    pub fn run_at(&self, index: u64) -> Option<Run> {
         self.runs.iter().rfind(|run| run.first <= index).copied()
     }
 }

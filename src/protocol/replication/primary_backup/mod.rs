@@ -85,10 +85,10 @@
 //! primary.
 
 mod backup;
-mod disk;
+pub mod disk;
 mod election;
-mod log;
-mod message;
+pub mod log;
+pub mod message;
 mod primary;
 
 pub use disk::Stable;

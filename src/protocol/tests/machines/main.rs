@@ -9,3 +9,4 @@ mod ordered_map;
 mod random;
 mod replication;
 mod transactions;
+mod unit;

@@ -1,31 +1,31 @@
 //! A chart as plain data, a [`Picture`], and what draws it: `slide` with plotters as SVG and PNG, and `paper` as a figure for
 //! print. `html` draws the same pictures in a page. What a command's charts show is in the folder of that command.
 
-pub(crate) mod paper;
-pub(crate) mod picture;
-pub(crate) mod plot;
-pub(crate) mod round;
-pub(crate) mod slide;
+pub mod paper;
+pub mod picture;
+pub mod plot;
+pub mod round;
+pub mod slide;
 
-use crate::media::File;
-pub(crate) use picture::Picture;
+use crate::File;
+pub use picture::Picture;
 
 /// A drawn chart in its two forms.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Chart {
+pub struct Chart {
     /// `latency`, `availability`, `ccdf`, `differences`, `latency_load`, `heatmap`, …
-    pub(crate) name: &'static str,
+    pub name: &'static str,
     /// The metric, if there are charts of this name for several metrics.
-    pub(crate) of: Option<String>,
+    pub of: Option<String>,
     /// 1600 x 900; scales to the available space. Only the charts of a sweep need a font, as their text can be edited.
-    pub(crate) svg: String,
+    pub svg: String,
     /// 1600 x 900 pixels.
-    pub(crate) png: Vec<u8>,
+    pub png: Vec<u8>,
 }
 
 impl Chart {
     /// The name of its files without the ending: `latency`, `heatmap-shoppers.availability`.
-    pub(crate) fn stem(&self) -> String {
+    pub fn stem(&self) -> String {
         match &self.of {
             Some(metric) => stem(self.name, metric),
             None => self.name.to_owned(),
@@ -33,7 +33,7 @@ impl Chart {
     }
 
     /// Both files.
-    pub(crate) fn files(self) -> [File; 2] {
+    pub fn files(self) -> [File; 2] {
         let (stem, svg) = (self.stem(), self.svg.into_bytes());
         [
             File::new(&format!("{stem}.svg"), svg),
@@ -59,7 +59,7 @@ pub fn missing_character(files: &[File]) -> Option<char> {
 }
 
 /// The name of a chart and of its metric, in letters that a file name may have.
-pub(crate) fn stem(name: &str, metric: &str) -> String {
+pub fn stem(name: &str, metric: &str) -> String {
     let mut stem = format!("{name}-");
     for letter in metric.chars() {
         let safe = letter.is_alphanumeric() || matches!(letter, '-' | '_' | '.');

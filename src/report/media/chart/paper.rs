@@ -45,14 +45,14 @@ type Point = (f64, f64);
 
 /// What a figure shows.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Figure {
+pub struct Figure {
     /// Plots below each other, with the same axes and lines. The `about` of the first is what a caption must say, and
     /// becomes the description of the file.
-    pub(crate) panels: Vec<Plot>,
+    pub panels: Vec<Plot>,
     /// The name of what differs between its lines.
-    pub(crate) legend: String,
+    pub legend: String,
     /// Whether the values of x are names. Each then has a row, and the values of y run across.
-    pub(crate) has_rows: bool,
+    pub has_rows: bool,
 }
 
 /// An axis as it is labelled.
@@ -95,7 +95,7 @@ struct Layout<'a> {
 
 impl Figure {
     /// As many figures as it takes for each to fit a page.
-    pub(crate) fn pages(&self) -> Vec<Self> {
+    pub fn pages(&self) -> Vec<Self> {
         let page = |panels: &[Plot]| {
             let mut panels = panels.to_vec();
             panels[0].about.clone_from(&self.panels[0].about);
@@ -108,7 +108,7 @@ impl Figure {
         self.panels.chunks(2 * MAX_ROWS).map(page).collect()
     }
 
-    pub(crate) fn svg(&self) -> String {
+    pub fn svg(&self) -> String {
         let Plot { x, y, curves, .. } = &self.panels[0];
         let (across, up, frame_height) = if self.has_rows {
             let row_height = LINE_HEIGHT.max(5.0 * curves.len() as f64) + 3.0;

@@ -10,21 +10,21 @@ use study::record::Estimate;
 
 /// A chart.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Picture {
+pub struct Picture {
     /// The name of its files: `latency`, `heatmap`.
-    pub(crate) name: &'static str,
+    pub name: &'static str,
     /// The metric, if there are charts of this name for several metrics.
-    pub(crate) of: Option<String>,
-    pub(crate) title: String,
+    pub of: Option<String>,
+    pub title: String,
     /// What readers must know to understand the chart.
     pub(crate) about: String,
     /// The name of the model or experiment, for a slide that is shown on its own.
     pub(crate) source: String,
-    pub(crate) body: Body,
+    pub body: Body,
 }
 
 impl Picture {
-    pub(crate) fn new(name: &'static str, title: &str, about: &str, body: Body) -> Self {
+    pub fn new(name: &'static str, title: &str, about: &str, body: Body) -> Self {
         Self {
             name,
             of: None,
@@ -35,13 +35,13 @@ impl Picture {
         }
     }
 
-    pub(crate) fn with_source(self, name: &str) -> Self {
+    pub fn with_source(self, name: &str) -> Self {
         let source = name.to_owned();
         Self { source, ..self }
     }
 
     /// Charts of one group are zoomed together.
-    pub(crate) fn group(&self) -> &'static str {
+    pub fn group(&self) -> &'static str {
         let plot = match &self.body {
             Body::Column(plots) | Body::Panels(plots) => plots.first(),
             Body::Strips(strips) => strips.groups.iter().flat_map(|group| &group.strips).next(),
@@ -53,7 +53,7 @@ impl Picture {
 
 /// The forms that a chart can have.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) enum Body {
+pub enum Body {
     /// Plots above each other on one x axis; the first one is the subject.
     Column(Vec<Plot>),
     /// Plots side by side, with the same curves in each.
@@ -68,7 +68,7 @@ pub(crate) enum Body {
 
 impl Body {
     /// Each row has a name, and a verdict if it has objectives.
-    pub(crate) fn intervals(
+    pub fn intervals(
         rows: impl Iterator<Item = (String, Option<Verdict>)>,
         columns: Vec<Column>,
     ) -> Self {
@@ -83,40 +83,40 @@ impl Body {
 
 /// Strips of several services or workloads.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Strips {
+pub struct Strips {
     /// The most important first.
-    pub(crate) groups: Vec<Group>,
+    pub groups: Vec<Group>,
     /// Arrows between the strips of two groups, each end with its time: cause and effect.
-    pub(crate) arrows: Vec<[(usize, f64); 2]>,
+    pub arrows: Vec<[(usize, f64); 2]>,
 }
 
 /// The strips of one service or workload.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Group {
-    pub(crate) name: String,
+pub struct Group {
+    pub name: String,
     /// Whether nothing happened to it. Such groups are shown only if there is room, or nothing else to show.
-    pub(crate) is_quiet: bool,
-    pub(crate) strips: Vec<Plot>,
+    pub is_quiet: bool,
+    pub strips: Vec<Plot>,
 }
 
 /// Maps with the same rows and columns.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Maps {
+pub struct Maps {
     /// The names of both axes: of the rows, and of the columns.
-    pub(crate) down: String,
-    pub(crate) across: String,
+    pub down: String,
+    pub across: String,
     /// From top to bottom.
-    pub(crate) rows: Vec<String>,
+    pub rows: Vec<String>,
     /// From left to right.
-    pub(crate) columns: Vec<String>,
-    pub(crate) maps: Vec<Map>,
+    pub columns: Vec<String>,
+    pub maps: Vec<Map>,
     /// The scale of colours, if colours show values.
-    pub(crate) key: Option<Axis>,
+    pub key: Option<Axis>,
 }
 
 impl Maps {
     /// The cells of all maps.
-    pub(crate) fn cells(&self) -> impl Iterator<Item = &Cell> {
+    pub fn cells(&self) -> impl Iterator<Item = &Cell> {
         self.maps
             .iter()
             .flat_map(|map| &map.cells)
@@ -126,27 +126,27 @@ impl Maps {
 }
 
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Map {
+pub struct Map {
     /// Its difference from the other maps; empty if there is only one.
-    pub(crate) title: String,
+    pub title: String,
     /// By row, then column; `None` if there is no such setting.
-    pub(crate) cells: Vec<Vec<Option<Cell>>>,
+    pub cells: Vec<Vec<Option<Cell>>>,
     /// A vertical line for each row: 1.5 is the middle of the second column.
-    pub(crate) lines: Vec<Option<f64>>,
+    pub lines: Vec<Option<f64>>,
 }
 
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Cell {
+pub struct Cell {
     pub(crate) text: String,
     /// A second line, shown if there is room.
     pub(crate) more: String,
     pub(crate) color: Rgb,
     /// Whether its setting misses any objective.
-    pub(crate) is_missed: bool,
+    pub is_missed: bool,
 }
 
 impl Cell {
-    pub(crate) fn new(text: String, more: Option<String>, color: Rgb) -> Self {
+    pub fn new(text: String, more: Option<String>, color: Rgb) -> Self {
         Self {
             text,
             more: more.unwrap_or_default(),
@@ -158,31 +158,26 @@ impl Cell {
 
 /// Means with their intervals. Each column has a scale of its own.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Intervals {
-    pub(crate) rows: Vec<String>,
+pub struct Intervals {
+    pub rows: Vec<String>,
     /// By row: whether the setting meets its objectives; `None` if it has none.
-    pub(crate) verdicts: Vec<Option<Verdict>>,
-    pub(crate) columns: Vec<Column>,
+    pub verdicts: Vec<Option<Verdict>>,
+    pub columns: Vec<Column>,
 }
 
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Column {
-    pub(crate) name: String,
-    pub(crate) axis: Axis,
+pub struct Column {
+    pub name: String,
+    pub axis: Axis,
     /// The objective of the metric, if all rows have the same.
-    pub(crate) target: Option<f64>,
+    pub target: Option<f64>,
     /// By row; `None` if nothing was measured.
-    pub(crate) cells: Vec<Option<Interval>>,
+    pub cells: Vec<Option<Interval>>,
 }
 
 impl Column {
     /// With an axis that includes all intervals, and the target.
-    pub(crate) fn of(
-        name: &str,
-        unit: Unit,
-        target: Option<f64>,
-        cells: Vec<Option<Interval>>,
-    ) -> Self {
+    pub fn of(name: &str, unit: Unit, target: Option<f64>, cells: Vec<Option<Interval>>) -> Self {
         let ends = cells.iter().flatten().flat_map(|it| [it.low, it.high]);
         let axis = Axis::of(unit, ends.chain(target));
         Self {
@@ -195,19 +190,19 @@ impl Column {
 }
 
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Interval {
-    pub(crate) mean: f64,
+pub struct Interval {
+    pub mean: f64,
     /// Both ends equal the mean if there is no interval.
-    pub(crate) low: f64,
-    pub(crate) high: f64,
-    pub(crate) text: String,
-    pub(crate) color: Color,
+    pub low: f64,
+    pub high: f64,
+    pub text: String,
+    pub color: Color,
     /// Whether the mark is hollow: the difference may be chance.
-    pub(crate) is_hollow: bool,
+    pub is_hollow: bool,
 }
 
 impl Interval {
-    pub(crate) fn new([low, mean, high]: [f64; 3], text: String, color: Color) -> Self {
+    pub fn new([low, mean, high]: [f64; 3], text: String, color: Color) -> Self {
         Self {
             mean,
             low,
@@ -219,7 +214,7 @@ impl Interval {
     }
 
     /// `None` if nothing was measured.
-    pub(crate) fn of(value: Estimate, text: String, color: Color) -> Option<Self> {
+    pub fn of(value: Estimate, text: String, color: Color) -> Option<Self> {
         let mean = value.mean?;
         let [low, high] = [value.low, value.high].map(|end| end.unwrap_or(mean));
         Some(Self::new([low, mean, high], text, color))

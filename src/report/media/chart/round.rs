@@ -1,7 +1,7 @@
 //! Round values for the ends and the ticks of an axis.
 
 /// A round step that divides a range into about `count` parts.
-pub(crate) fn round_step(range: f64, count: f64) -> f64 {
+pub fn round_step(range: f64, count: f64) -> f64 {
     let rough = range / count;
     let power = 10f64.powf(rough.log10().floor());
     let lead = rough / power;
@@ -11,7 +11,7 @@ pub(crate) fn round_step(range: f64, count: f64) -> f64 {
 }
 
 /// Multiples of a step within a range, ends included.
-pub(crate) fn multiples(low: f64, high: f64, step: f64) -> Vec<f64> {
+pub fn multiples(low: f64, high: f64, step: f64) -> Vec<f64> {
     let slack = 1e-9;
     let first = (low / step - slack).ceil() as i64;
     let last = (high / step + slack).floor() as i64;
@@ -19,7 +19,7 @@ pub(crate) fn multiples(low: f64, high: f64, step: f64) -> Vec<f64> {
 }
 
 /// The number of decimals that distinguishes multiples of a step.
-pub(crate) fn decimals(step: f64) -> usize {
+pub fn decimals(step: f64) -> usize {
     (0..9)
         .find(|&d| {
             let scaled = step * 10f64.powi(d);
@@ -29,7 +29,7 @@ pub(crate) fn decimals(step: f64) -> usize {
 }
 
 /// The range of 1-2-5 values that holds `low..=high`, for a log axis. `0 < low <= high`.
-pub(crate) fn round_log_range(low: f64, high: f64) -> (f64, f64) {
+pub fn round_log_range(low: f64, high: f64) -> (f64, f64) {
     let values = one_two_five(low / 10.0, high * 10.0);
     let below = values.iter().copied().rfind(|v| *v <= low * 1.000_001);
     let above = values.iter().copied().find(|v| *v >= high / 1.000_001);
@@ -42,7 +42,7 @@ pub(crate) fn round_log_range(low: f64, high: f64) -> (f64, f64) {
 }
 
 /// Ticks of a log axis: powers of ten if there are enough of them, otherwise 1-2-5.
-pub(crate) fn log_ticks(low: f64, high: f64) -> Vec<f64> {
+pub fn log_ticks(low: f64, high: f64) -> Vec<f64> {
     if high / low > 2e4 {
         let (first, last) = (low.log10() - 1e-9, high.log10() + 1e-9);
         (first.ceil() as i32..=last.floor() as i32)
@@ -64,7 +64,7 @@ fn one_two_five(low: f64, high: f64) -> Vec<f64> {
 
 /// The start of an axis of availability, chosen so that its lowest value is visible: a round share below it. If
 /// nothing failed, 99 %.
-pub(crate) fn availability_floor(lowest: f64) -> f64 {
+pub fn availability_floor(lowest: f64) -> f64 {
     const FLOORS: [f64; 12] = [
         0.999, 0.998, 0.995, 0.99, 0.98, 0.95, 0.9, 0.8, 0.6, 0.5, 0.25, 0.0,
     ];
@@ -78,35 +78,4 @@ pub(crate) fn availability_floor(lowest: f64) -> f64 {
         .into_iter()
         .find(|floor| *floor <= wanted)
         .unwrap_or(0.0)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn ticks_are_round() {
-        assert_eq!(round_step(600.0, 6.0), 100.0);
-        assert_eq!(round_step(10.0, 5.0), 2.0);
-        assert_eq!(round_step(0.7, 5.0), 0.2);
-        assert_eq!(multiples(0.0, 1.0, 0.25), [0.0, 0.25, 0.5, 0.75, 1.0]);
-        assert_eq!(decimals(0.25), 2);
-        assert_eq!(decimals(20.0), 0);
-        assert_eq!(
-            log_ticks(1.0, 100.0),
-            [1.0, 2.0, 5.0, 10.0, 20.0, 50.0, 100.0]
-        );
-        assert_eq!(log_ticks(1.0, 1e5).len(), 6);
-        assert_eq!(round_log_range(3.0, 1900.0), (2.0, 2000.0));
-        assert_eq!(round_log_range(5.0, 5.0), (2.5, 10.0));
-    }
-
-    #[test]
-    fn the_floor_is_below_the_lowest() {
-        assert_eq!(availability_floor(1.0), 0.99);
-        assert_eq!(availability_floor(0.9995), 0.999);
-        assert_eq!(availability_floor(0.999), 0.998);
-        assert_eq!(availability_floor(0.93), 0.9);
-        assert_eq!(availability_floor(0.0), 0.0);
-    }
 }

@@ -2,9 +2,9 @@
 
 use super::table::{Cell, Column, Grid};
 use super::{Block, Document, Media, Role, Text};
-use crate::media::html::plot::Plots;
-use crate::media::html::shell::{Section, page};
-use crate::media::html::{About, command, picture, prose, source};
+use crate::html::plot::Plots;
+use crate::html::shell::{Section, page};
+use crate::html::{About, command, picture, prose, source};
 use crate::style::Tone;
 use crate::words::capital;
 use maud::{Html, html};
@@ -44,7 +44,7 @@ impl Document {
     }
 
     /// A document without pictures, as a part of a report that has its own layout.
-    pub(crate) fn markup(&self) -> Html {
+    pub fn markup(&self) -> Html {
         draw(&self.shown(Media::HTML), &mut Plots::default())
     }
 }

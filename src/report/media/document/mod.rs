@@ -6,14 +6,12 @@ mod html;
 mod markdown;
 mod table;
 mod terminal;
-#[cfg(test)]
-mod tests;
 
 pub use markdown::code_block;
-pub(crate) use table::{Cell, Table};
+pub use table::{Cell, Table};
 
-use crate::media::chart::Picture;
-use crate::media::page::{Page, more};
+use crate::chart::Picture;
+use crate::page::{Page, more};
 use crate::style::{Style, Tone};
 use crate::words::doubts::{by_kind, is_incomplete, is_leading};
 use maud::Html;
@@ -26,25 +24,25 @@ pub struct Document {
     /// Where the next block is shown.
     media: Media,
     /// Whether its Markdown is a short comment on a pull request, with bold lines in place of headings.
-    pub(crate) is_comment: bool,
+    pub is_comment: bool,
 }
 
 /// The writers that show a block, a column or a row.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Media(u8);
+pub struct Media(u8);
 
 impl Media {
-    pub(crate) const TERMINAL: Self = Self(1);
-    pub(crate) const MARKDOWN: Self = Self(2);
-    pub(crate) const HTML: Self = Self(4);
+    pub const TERMINAL: Self = Self(1);
+    pub const MARKDOWN: Self = Self(2);
+    pub const HTML: Self = Self(4);
     /// What a command prints.
-    pub(crate) const SUMMARY: Self = Self(1 | 2);
+    pub const SUMMARY: Self = Self(1 | 2);
     /// Where lines have no limit of width.
-    pub(crate) const WIDE: Self = Self(2 | 4);
-    pub(crate) const ALL: Self = Self(1 | 2 | 4);
+    pub const WIDE: Self = Self(2 | 4);
+    pub const ALL: Self = Self(1 | 2 | 4);
 
     /// All, or only HTML for what a summary has no room for.
-    pub(crate) fn in_summary_if(has_room: bool) -> Self {
+    pub fn in_summary_if(has_room: bool) -> Self {
         if has_room { Self::ALL } else { Self::HTML }
     }
 
@@ -84,7 +82,7 @@ struct Text {
 
 /// What a text is in its document.
 #[derive(Clone, PartialEq)]
-pub(crate) enum Role {
+pub enum Role {
     Title,
     /// The heading of a section of HTML, with its id.
     Section(&'static str),
@@ -110,7 +108,7 @@ pub(crate) enum Role {
 }
 
 /// The style in which a document for Markdown is drawn, where a layout needs a width.
-pub(crate) const WIDE: Style = Style {
+pub const WIDE: Style = Style {
     color: false,
     width: 100,
     unicode: true,
@@ -118,7 +116,7 @@ pub(crate) const WIDE: Style = Style {
 
 impl Document {
     /// The blocks that `write` adds to an empty document.
-    pub(crate) fn write(write: impl FnOnce(&mut Self)) -> Self {
+    pub fn write(write: impl FnOnce(&mut Self)) -> Self {
         let mut document = Self {
             blocks: Vec::new(),
             media: Media::ALL,
@@ -155,7 +153,7 @@ impl Document {
     }
 
     /// The first of ever shorter layouts that has at most so many lines on a usual terminal, or else the last.
-    pub(crate) fn first_within(lines: usize, layouts: impl Iterator<Item = Self>) -> Self {
+    pub fn first_within(lines: usize, layouts: impl Iterator<Item = Self>) -> Self {
         let fits = |layout: &Self| layout.page(&Style::default()).lines().count() <= lines;
         itertools::Itertools::find_or_last(layouts, fits).expect("there is a layout")
     }
@@ -170,7 +168,7 @@ impl Document {
     }
 
     /// Adds blocks that only some writers show.
-    pub(crate) fn only(&mut self, media: Media, write: impl FnOnce(&mut Self)) {
+    pub fn only(&mut self, media: Media, write: impl FnOnce(&mut Self)) {
         let outer = self.media;
         self.media.0 &= media.0;
         write(self);
@@ -178,7 +176,7 @@ impl Document {
     }
 
     /// Adds a text, unless it is empty.
-    pub(crate) fn text(&mut self, role: Role, tone: Tone, indent: usize, words: &str) {
+    pub fn text(&mut self, role: Role, tone: Tone, indent: usize, words: &str) {
         if !words.is_empty() {
             self.add(Block::Text(Text {
                 role,
@@ -189,81 +187,81 @@ impl Document {
         }
     }
 
-    pub(crate) fn title(&mut self, text: &str) {
+    pub fn title(&mut self, text: &str) {
         self.text(Role::Title, Tone::Heading, 0, text);
     }
 
-    pub(crate) fn section(&mut self, id: &'static str, text: &str) {
+    pub fn section(&mut self, id: &'static str, text: &str) {
         self.text(Role::Section(id), Tone::Heading, 0, text);
     }
 
     /// Begins a section whose heading a summary does without.
-    pub(crate) fn html_section(&mut self, id: &'static str, text: &str) {
+    pub fn html_section(&mut self, id: &'static str, text: &str) {
         self.only(Media::HTML, |doc| doc.section(id, text));
     }
 
-    pub(crate) fn heading(&mut self, text: &str) {
+    pub fn heading(&mut self, text: &str) {
         self.text(Role::Heading, Tone::Heading, 0, text);
     }
 
     /// Adds an answer, and the lines that explain it.
-    pub(crate) fn verdict(&mut self, (tone, headline): (Tone, String), details: &[String]) {
+    pub fn verdict(&mut self, (tone, headline): (Tone, String), details: &[String]) {
         self.text(Role::Verdict(tone.sign()), tone, 2, &headline);
         self.items(4, details);
     }
 
-    pub(crate) fn paragraph(&mut self, tone: Tone, indent: usize, text: &str) {
+    pub fn paragraph(&mut self, tone: Tone, indent: usize, text: &str) {
         self.text(Role::Paragraph, tone, indent, text);
     }
 
     /// Adds a plain paragraph.
-    pub(crate) fn say(&mut self, text: &str) {
+    pub fn say(&mut self, text: &str) {
         self.paragraph(Tone::Plain, 2, text);
     }
 
-    pub(crate) fn item(&mut self, tone: Tone, indent: usize, text: &str) {
+    pub fn item(&mut self, tone: Tone, indent: usize, text: &str) {
         self.text(Role::Item, tone, indent, text);
     }
 
-    pub(crate) fn items(&mut self, indent: usize, texts: &[String]) {
+    pub fn items(&mut self, indent: usize, texts: &[String]) {
         for text in texts {
             self.item(Tone::Plain, indent, text);
         }
     }
 
-    pub(crate) fn entry(&mut self, name: &str, tone: Tone, text: &str) {
+    pub fn entry(&mut self, name: &str, tone: Tone, text: &str) {
         self.text(Role::Entry(name.to_owned()), tone, 2, text);
     }
 
-    pub(crate) fn note(&mut self, text: &str) {
+    pub fn note(&mut self, text: &str) {
         self.text(Role::Note, Tone::Faint, 2, text);
     }
 
     /// Says how many of all things a summary does not show, if any.
-    pub(crate) fn more(&mut self, all: usize, shown: usize, what: &str) {
+    pub fn more(&mut self, all: usize, shown: usize, what: &str) {
         if all > shown {
             self.only(Media::SUMMARY, |doc| doc.note(&more(all - shown, what)));
         }
     }
 
-    pub(crate) fn facts(&mut self, text: &str) {
+    pub fn facts(&mut self, text: &str) {
         self.gap();
         self.text(Role::Facts, Tone::Faint, 0, text);
     }
 
     /// Adds facts, and notes on how certain the figures are.
-    pub(crate) fn method(&mut self, facts: &str, notes: &[String]) {
+    pub fn method(&mut self, facts: &str, notes: &[String]) {
         self.gap();
         self.text(Role::Facts, Tone::Plain, 2, facts);
         notes.iter().for_each(|text| self.note(text));
     }
 
-    pub(crate) fn warning(&mut self, text: &str) {
+    pub fn warning(&mut self, text: &str) {
         self.text(Role::Warning, Tone::Warning, 0, text);
     }
 
     /// Adds warnings as a block of their own. The terminal has one line for each kind of doubt.
-    pub(crate) fn warnings(&mut self, texts: &[String]) {
+    pub fn warnings(&mut self, texts: &[String]) {
         if !texts.is_empty() {
             self.gap();
         }
@@ -276,53 +274,53 @@ impl Document {
     }
 
     /// Adds the number of broken invariants to the HTML, if there are any. A command reports them itself.
-    pub(crate) fn violations(&mut self, count: u64) {
-        if let Some(text) = crate::media::html::broken_invariants(count) {
+    pub fn violations(&mut self, count: u64) {
+        if let Some(text) = crate::html::broken_invariants(count) {
             self.only(Media::HTML, |doc| {
                 doc.text(Role::Warning, Tone::Bad, 0, &text)
             });
         }
     }
 
-    pub(crate) fn command(&mut self, line: &str) {
+    pub fn command(&mut self, line: &str) {
         self.text(Role::Command, Tone::Plain, 2, line);
     }
 
-    pub(crate) fn gap(&mut self) {
+    pub fn gap(&mut self) {
         self.add(Block::Gap);
     }
 
     /// Adds the lines that `draw` writes in this style.
-    pub(crate) fn drawing(&mut self, style: &Style, draw: impl FnOnce(&mut Page)) {
+    pub fn drawing(&mut self, style: &Style, draw: impl FnOnce(&mut Page)) {
         self.add(Block::Drawing(Page::write(style, draw)));
     }
 
     /// Adds a diagram to the Markdown.
-    pub(crate) fn mermaid(&mut self, lines: String) {
+    pub fn mermaid(&mut self, lines: String) {
         self.add(Block::Mermaid(lines));
     }
 
     /// Adds charts to the HTML.
-    pub(crate) fn pictures(&mut self, pictures: impl IntoIterator<Item = Picture>) {
+    pub fn pictures(&mut self, pictures: impl IntoIterator<Item = Picture>) {
         self.add(Block::Pictures(Vec::from_iter(pictures)));
     }
 
     /// Adds the content of a file to the HTML.
-    pub(crate) fn file(&mut self, name: &'static str, text: &str) {
+    pub fn file(&mut self, name: &'static str, text: &str) {
         self.add(Block::File(name, text.to_owned()));
     }
 
     /// Folds what follows in the verdict or the section of the HTML.
-    pub(crate) fn fold_under(&mut self, label: &str) {
+    pub fn fold_under(&mut self, label: &str) {
         self.add(Block::Fold(label.to_owned()));
     }
 
     /// Folds so many things that follow.
-    pub(crate) fn fold(&mut self, count: usize) {
+    pub fn fold(&mut self, count: usize) {
         self.fold_under(&format!("{count} more"));
     }
 
-    pub(crate) fn embed(&mut self, markup: Html) {
+    pub fn embed(&mut self, markup: Html) {
         self.add(Block::Html(markup));
     }
 }

@@ -1,7 +1,7 @@
 //! The tables of a document, declared column by column for all writers.
 
 use super::{Block, Document, Media};
-use crate::media::chart::plot::ValueFormat;
+use crate::chart::plot::ValueFormat;
 use crate::style::{Style, Tone};
 use crate::units::{NOTHING, count};
 use maud::Html;
@@ -9,7 +9,7 @@ use study::record::Estimate;
 
 /// A table with a row for each `R`. Its first column has names.
 #[derive(Clone)]
-pub(crate) struct Table<R> {
+pub struct Table<R> {
     rows: Vec<R>,
     grid: Grid,
 }
@@ -53,7 +53,7 @@ pub(super) struct Row {
 }
 
 #[derive(Clone)]
-pub(crate) struct Cell {
+pub struct Cell {
     pub(super) text: String,
     pub(super) tone: Tone,
     /// The exact figure, by which HTML sorts; NaN if it was not measured.
@@ -66,42 +66,42 @@ pub(crate) struct Cell {
 
 impl Cell {
     /// A figure in this format.
-    pub(crate) fn number(format: fn(f64) -> String, value: impl Into<Option<f64>>) -> Self {
+    pub fn number(format: fn(f64) -> String, value: impl Into<Option<f64>>) -> Self {
         let value = value.into();
         Self::from(value.map(format)).sorted_by(value)
     }
 
     /// A figure as values of its kind are written.
-    pub(crate) fn of(kind: ValueFormat, value: impl Into<Option<f64>>) -> Self {
+    pub fn of(kind: ValueFormat, value: impl Into<Option<f64>>) -> Self {
         let value = value.into().unwrap_or(f64::NAN);
         Self::from(kind.text(value)).sorted_by(Some(value))
     }
 
     /// A mean with its interval, and with enough digits to see on which side of a target it is.
-    pub(crate) fn beside(kind: ValueFormat, of: Estimate, target: Option<f64>) -> Self {
+    pub fn beside(kind: ValueFormat, of: Estimate, target: Option<f64>) -> Self {
         let mean = of.mean.unwrap_or(f64::NAN);
         let cell = Self::from(kind.beside(mean, target)).sorted_by(Some(mean));
         cell.within(kind.interval(of, target))
     }
 
-    pub(crate) fn command(line: String) -> Self {
+    pub fn command(line: String) -> Self {
         Self {
             is_command: true,
             ..line.into()
         }
     }
 
-    pub(crate) fn count(n: impl Into<u64>) -> Self {
+    pub fn count(n: impl Into<u64>) -> Self {
         let n = n.into();
         Self::from(count(n)).sorted_by(Some(n as f64))
     }
 
     /// A mean in this format, with its interval as values of this kind have it.
-    pub(crate) fn estimate(format: fn(f64) -> String, kind: ValueFormat, of: Estimate) -> Self {
+    pub fn estimate(format: fn(f64) -> String, kind: ValueFormat, of: Estimate) -> Self {
         Self::number(format, of.mean).within(kind.interval(of, None))
     }
 
-    pub(crate) fn sorted_by(self, value: Option<f64>) -> Self {
+    pub fn sorted_by(self, value: Option<f64>) -> Self {
         Self { value, ..self }
     }
 
@@ -109,11 +109,11 @@ impl Cell {
         Self { interval, ..self }
     }
 
-    pub(crate) fn toned(self, tone: Tone) -> Self {
+    pub fn toned(self, tone: Tone) -> Self {
         Self { tone, ..self }
     }
 
-    pub(crate) fn bad_if(self, is_bad: bool) -> Self {
+    pub fn bad_if(self, is_bad: bool) -> Self {
         if is_bad { self.toned(Tone::Bad) } else { self }
     }
 }
@@ -150,7 +150,7 @@ impl From<Option<String>> for Cell {
 
 impl<R: Copy> Table<R> {
     /// A table without columns.
-    pub(crate) fn of(rows: impl IntoIterator<Item = R>) -> Self {
+    pub fn of(rows: impl IntoIterator<Item = R>) -> Self {
         let (rows, mut grid) = (Vec::from_iter(rows), Grid::default());
         let (note, media) = (String::new(), Media::ALL);
         grid.rows.resize(rows.len(), Row { note, media });
@@ -158,21 +158,21 @@ impl<R: Copy> Table<R> {
     }
 
     /// Sets its id in the HTML: letters, digits and `-`.
-    pub(crate) fn id(mut self, id: &str) -> Self {
+    pub fn id(mut self, id: &str) -> Self {
         self.grid.id = id.to_owned();
         self
     }
 
-    pub(crate) fn column<C: Into<Cell>>(self, heading: &str, cell: impl Fn(R) -> C) -> Self {
+    pub fn column<C: Into<Cell>>(self, heading: &str, cell: impl Fn(R) -> C) -> Self {
         self.column_in(Media::ALL, heading, cell)
     }
 
     /// Adds a column that only HTML has.
-    pub(crate) fn detail<C: Into<Cell>>(self, heading: &str, cell: impl Fn(R) -> C) -> Self {
+    pub fn detail<C: Into<Cell>>(self, heading: &str, cell: impl Fn(R) -> C) -> Self {
         self.column_in(Media::HTML, heading, cell)
     }
 
-    pub(crate) fn column_in<C: Into<Cell>>(
+    pub fn column_in<C: Into<Cell>>(
         self,
         media: Media,
         heading: &str,
@@ -193,7 +193,7 @@ impl<R: Copy> Table<R> {
     }
 
     /// Says what the last column has: a hint in HTML, and the heading in Markdown and HTML if it has none.
-    pub(crate) fn about(mut self, text: &str) -> Self {
+    pub fn about(mut self, text: &str) -> Self {
         if let Some(column) = self.grid.columns.last_mut() {
             column.about = text.to_owned();
         }
@@ -201,7 +201,7 @@ impl<R: Copy> Table<R> {
     }
 
     /// Sets the remarks on each row.
-    pub(crate) fn notes<N: IntoIterator<Item = String>>(mut self, of: impl Fn(R) -> N) -> Self {
+    pub fn notes<N: IntoIterator<Item = String>>(mut self, of: impl Fn(R) -> N) -> Self {
         for (row, own) in self.rows.iter().zip(&mut self.grid.rows) {
             own.note = Vec::from_iter(of(*row)).join(" · ");
         }
@@ -209,7 +209,7 @@ impl<R: Copy> Table<R> {
     }
 
     /// Leaves all other rows to the HTML.
-    pub(crate) fn summary_rows(mut self, is_shown: impl Fn(usize, R) -> bool) -> Self {
+    pub fn summary_rows(mut self, is_shown: impl Fn(usize, R) -> bool) -> Self {
         for (at, (row, own)) in self.rows.iter().zip(&mut self.grid.rows).enumerate() {
             own.media = Media::in_summary_if(is_shown(at, *row));
         }
@@ -217,43 +217,43 @@ impl<R: Copy> Table<R> {
     }
 
     /// The same table, which fits a terminal only if its names do.
-    pub(crate) fn with_whole_names(mut self) -> Self {
+    pub fn with_whole_names(mut self) -> Self {
         self.grid.has_whole_names = true;
         self
     }
 
     /// The same table, whose names a terminal breaks into lines if it has to.
-    pub(crate) fn with_wrapped_names(mut self) -> Self {
+    pub fn with_wrapped_names(mut self) -> Self {
         self.grid.has_wrapped_names = true;
         self
     }
 
     /// The same table, which a terminal splits into blocks of columns if it has to.
-    pub(crate) fn in_blocks(mut self) -> Self {
+    pub fn in_blocks(mut self) -> Self {
         self.grid.has_blocks = true;
         self.with_wrapped_names()
     }
 
     /// A terminal leaves out the columns with these headings, one after the other, until the table fits.
-    pub(crate) fn optional(mut self, headings: &[impl AsRef<str>]) -> Self {
+    pub fn optional(mut self, headings: &[impl AsRef<str>]) -> Self {
         self.grid.optional = headings.iter().map(|it| it.as_ref().to_owned()).collect();
         self
     }
 
     /// A terminal says how many of `what` it has left out.
-    pub(crate) fn counting(mut self, what: &'static str) -> Self {
+    pub fn counting(mut self, what: &'static str) -> Self {
         self.grid.left_out = Some(what);
         self
     }
 
     /// A terminal shows `narrow` if this table does not fit.
-    pub(crate) fn or(mut self, narrow: Self) -> Self {
+    pub fn or(mut self, narrow: Self) -> Self {
         self.grid.narrow = Some(Box::new(narrow.grid));
         self
     }
 
     /// Adds a column for the first item, and for the next ones while the table fits. Also returns their number.
-    pub(crate) fn widened<T>(
+    pub fn widened<T>(
         mut self,
         items: &[T],
         style: &Style,
@@ -270,21 +270,21 @@ impl<R: Copy> Table<R> {
     }
 
     /// Whether all columns fit if names are shortened as far as they may be.
-    pub(crate) fn fits(&self, style: &Style) -> bool {
+    pub fn fits(&self, style: &Style) -> bool {
         self.grid.fits(style)
     }
 
-    pub(crate) fn write(self, doc: &mut Document) {
+    pub fn write(self, doc: &mut Document) {
         doc.add(Block::Table(self.grid));
     }
 
     /// The table as a part of a report that has its own layout.
-    pub(crate) fn markup(self) -> Html {
+    pub fn markup(self) -> Html {
         super::html::table(&self.grid)
     }
 
     /// Adds the table under a heading, unless it has no rows.
-    pub(crate) fn section(self, heading: &str, doc: &mut Document) {
+    pub fn section(self, heading: &str, doc: &mut Document) {
         if !self.rows.is_empty() {
             doc.heading(heading);
             self.write(doc);

@@ -1,7 +1,7 @@
 //! Writes a document as a page for the terminal.
 
 use super::{Block, Document, Media, Role, Text};
-use crate::media::page::Page;
+use crate::page::Page;
 use crate::style::{Style, Tone};
 use unicode_width::UnicodeWidthStr;
 

@@ -4,13 +4,13 @@
 //! them in elements, and `script` in the data for the script. No files are read or written here, and the same
 //! record gives the same bytes.
 
-pub(crate) mod layered;
-pub(crate) mod picture;
-pub(crate) mod plot;
-pub(crate) mod script;
-pub(crate) mod shell;
-pub(crate) mod source;
-pub(crate) mod topology;
+pub mod layered;
+pub mod picture;
+pub mod plot;
+pub mod script;
+pub mod shell;
+pub mod source;
+pub mod topology;
 
 use crate::units::count;
 use maud::{Html, html as markup};
@@ -35,12 +35,12 @@ impl About {
         }
     }
 
-    pub(crate) fn title(&self, usual: &str) -> String {
+    pub fn title(&self, usual: &str) -> String {
         self.title.clone().unwrap_or_else(|| usual.to_owned())
     }
 
     /// The section that says where the figures come from.
-    pub(crate) fn sources(&self, model: Option<&str>) -> Option<Section> {
+    pub fn sources(&self, model: Option<&str>) -> Option<Section> {
         if self.manifest.is_none() && model.is_none() {
             return None;
         }
@@ -53,7 +53,7 @@ impl About {
 }
 
 /// A command that reproduces the figures.
-pub(crate) fn command(text: &str) -> Html {
+pub fn command(text: &str) -> Html {
     markup! { div.facts { span { code { (text) } " " (source::copied(text)) } } }
 }
 
@@ -64,7 +64,7 @@ fn verdict_mark(verdict: Option<Verdict>) -> Html {
 }
 
 /// The number of broken invariants, if there are any, and warnings.
-pub(crate) fn notes(violations: u64, warnings: &[String]) -> Html {
+pub fn notes(violations: u64, warnings: &[String]) -> Html {
     markup! {
         @if let Some(text) = broken_invariants(violations) { p.note.bad { (text) } }
         @for warning in warnings { p.note { (prose(warning)) } }
@@ -77,7 +77,7 @@ pub(crate) fn broken_invariants(violations: u64) -> Option<String> {
 }
 
 /// A sentence of the terminal, with what it has in backquotes as code.
-pub(crate) fn prose(text: &str) -> Html {
+pub fn prose(text: &str) -> Html {
     let parts = Vec::from_iter(text.split('`'));
     markup! { @if parts.len() % 2 == 0 { (text) } @else {
         @for (at, part) in parts.iter().enumerate() { @if at % 2 == 1 { code { (part) } } @else { (part) } }
@@ -85,7 +85,7 @@ pub(crate) fn prose(text: &str) -> Html {
 }
 
 /// The lines of a verdict. Those after the first `shown` are folded, so that a picture is on the first screen.
-pub(crate) fn lines(lines: &[Html], shown: usize) -> Html {
+pub fn lines(lines: &[Html], shown: usize) -> Html {
     let (shown, folded) = lines.split_at(shown.min(lines.len()));
     let list = |lines: &[Html]| markup! { ul { @for line in lines { li { (line) } } } };
     markup! {

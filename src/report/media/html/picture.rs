@@ -2,9 +2,9 @@
 
 use super::plot::Plots;
 use super::verdict_mark;
-use crate::media::chart::Picture;
-use crate::media::chart::picture::{Body, Cell, Column, Group, Interval, Intervals, Map, Maps};
-use crate::media::chart::plot::MISSED;
+use crate::chart::Picture;
+use crate::chart::picture::{Body, Cell, Column, Group, Interval, Intervals, Map, Maps};
+use crate::chart::plot::MISSED;
 use maud::{Html, html};
 use paint::color::{Rgb, WHITE};
 
@@ -12,10 +12,10 @@ use paint::color::{Rgb, WHITE};
 const MAX_GROUPS: usize = 12;
 /// Maps with more columns than this have narrower columns.
 const TIGHT: usize = 12;
-const BLACK: Rgb = Rgb(0, 0, 0);
+pub const BLACK: Rgb = Rgb(0, 0, 0);
 
 /// Draws charts below each other. Strips that several of them have, such as the load, are drawn once.
-pub(crate) fn draw<'a>(pictures: impl IntoIterator<Item = &'a Picture>, plots: &mut Plots) -> Html {
+pub fn draw<'a>(pictures: impl IntoIterator<Item = &'a Picture>, plots: &mut Plots) -> Html {
     let mut known: Vec<&str> = Vec::new();
     html! { @for picture in pictures { @match &picture.body {
         Body::Column(all) => @for (at, plot) in all.iter().enumerate() {
@@ -127,21 +127,6 @@ fn interval(column: &Column, cell: &Interval) -> Html {
             line.span x1=(low) x2=(high) y1="12" y2="12" {}
             path.mean d=(format!("M{mean} 12h0")) {}
             @if cell.is_hollow { path.mean.hollow d=(format!("M{mean} 12h0")) {} }
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use paint::color::viridis;
-
-    #[test]
-    fn letters_can_be_read_on_every_colour() {
-        for step in 0..=100 {
-            let color = viridis(f64::from(step) / 100.0);
-            // WCAG 2, AA.
-            assert!(BLACK.contrast(color).max(WHITE.contrast(color)) >= 4.5);
         }
     }
 }

@@ -1,10 +1,10 @@
 //! The frame of every report: one file that loads nothing, and whose policy forbids it to.
 
 use super::plot::Plots;
-use crate::media::chart::plot::Color;
+use crate::chart::plot::Color;
 use maud::{DOCTYPE, Html, html};
 
-const STYLE: &str = include_str!("assets/style.css");
+pub const STYLE: &str = include_str!("assets/style.css");
 
 /// The modules for charts and tables, each after those that it imports. No two modules declare the same name.
 const SHARED: [&str; 7] = [
@@ -23,7 +23,7 @@ const POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'; script-src 
                       img-src data:; base-uri 'none'; form-action 'none'";
 
 /// A section of a page, with a link at the top of the page.
-pub(crate) struct Section {
+pub struct Section {
     /// Unique on the page: letters, digits and `-`.
     pub(crate) id: &'static str,
     pub(crate) title: String,
@@ -31,7 +31,7 @@ pub(crate) struct Section {
 }
 
 impl Section {
-    pub(crate) fn new(id: &'static str, title: impl Into<String>, body: Html) -> Self {
+    pub fn new(id: &'static str, title: impl Into<String>, body: Html) -> Self {
         Self {
             id,
             title: title.into(),
@@ -50,7 +50,7 @@ pub fn shared_style() -> String {
     STYLE.to_owned() + &Color::style_sheet()
 }
 
-fn script() -> String {
+pub fn script() -> String {
     shared_script() + &code(MAIN)
 }
 
@@ -64,7 +64,7 @@ fn code(module: &str) -> String {
 }
 
 /// The whole file.
-pub(crate) fn page(title: &str, head: &Html, sections: &[Section], plots: &Plots) -> String {
+pub fn page(title: &str, head: &Html, sections: &[Section], plots: &Plots) -> String {
     let page = html! {
         (DOCTYPE)
         html lang="en" {
@@ -97,37 +97,4 @@ pub(crate) fn page(title: &str, head: &Html, sections: &[Section], plots: &Plots
         }
     };
     page.into_string()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_script_and_the_style_stay_inside_their_elements() {
-        let script = script();
-        assert!(!script.contains("</") && !script.contains("<!--"));
-        assert!(!STYLE.contains("</"));
-        // Names can appear on the page only as text.
-        for way in [
-            "innerHTML",
-            "outerHTML",
-            "insertAdjacentHTML",
-            "document.write",
-            "eval(",
-        ] {
-            assert!(!script.contains(way), "{way}");
-        }
-    }
-
-    #[test]
-    fn a_page_names_no_place_outside_of_itself() {
-        let page = page("a < b", &html! {}, &[], &Plots::default());
-        assert!(page.contains("<title>a &lt; b</title>"), "{page}");
-        assert!(
-            !page.contains("http://") && !page.contains("https://"),
-            "{page}"
-        );
-        assert!(!page.contains("url(") && !page.contains("src="), "{page}");
-    }
 }

@@ -11,16 +11,16 @@ use super::slides::{Content, Slide};
 use super::summary::Tile;
 use super::words::plain;
 use super::{summary, words};
-use crate::media::Error;
-use crate::media::chart::Chart;
-use crate::media::chart::plot::Plot;
-use crate::media::chart::slide::files;
-use crate::media::chart::slide::labels::{Area, fit};
-use crate::media::chart::slide::theme::{HEIGHT, LABEL, MARGIN, STRIPE, SUBTITLE, TITLE, WIDTH};
-use crate::style::Tone;
-use crate::units::{joined, only_if};
-use crate::words::capital;
 use itertools::{Itertools, chain};
+use media::Error;
+use media::chart::Chart;
+use media::chart::plot::Plot;
+use media::chart::slide::files;
+use media::chart::slide::labels::{Area, fit};
+use media::chart::slide::theme::{HEIGHT, LABEL, MARGIN, STRIPE, SUBTITLE, TITLE, WIDTH};
+use media::style::Tone;
+use media::units::{joined, only_if};
+use media::words::capital;
 use paint::canvas::Canvas;
 use shapes::{Paragraph, Role, Shape, Text};
 use study::review::Review;
@@ -61,7 +61,7 @@ fn draw_slide(record: &Review, slide: &Slide) -> Result<Vec<Chart>, Error> {
     each.collect()
 }
 
-pub(crate) fn canvases(record: &Review, slide: &Slide) -> Vec<Canvas> {
+pub fn canvases(record: &Review, slide: &Slide) -> Vec<Canvas> {
     pages(record, slide)
         .iter()
         .map(|page| picture::canvas(page))
@@ -69,7 +69,7 @@ pub(crate) fn canvases(record: &Review, slide: &Slide) -> Vec<Canvas> {
 }
 
 /// The PowerPoint file of some slides.
-pub(crate) fn deck(record: &Review, slides: &[Slide]) -> Result<Vec<u8>, Error> {
+pub fn deck(record: &Review, slides: &[Slide]) -> Result<Vec<u8>, Error> {
     let pages = Vec::from_iter(slides.iter().flat_map(|slide| {
         pages(record, slide)
             .into_iter()
@@ -78,7 +78,7 @@ pub(crate) fn deck(record: &Review, slides: &[Slide]) -> Result<Vec<u8>, Error> 
     pptx::write(&plain(&summary::title(record)), &pages)
 }
 
-pub(super) fn fits(record: &Review, slide: &Slide) -> bool {
+pub fn fits(record: &Review, slide: &Slide) -> bool {
     pages(record, slide).len() == 1
 }
 

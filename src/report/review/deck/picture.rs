@@ -1,11 +1,11 @@
 //! Draws the shapes of a page on a canvas, for SVG and PNG.
 
 use super::shapes::{Align, LINE_SPACING, Shape, Text};
-use crate::media::chart::plot::Color;
-use crate::media::chart::slide::column;
-use crate::media::chart::slide::labels::Area;
-use crate::media::chart::slide::sheet::{Pixel, Sheet, bold, fill, regular, stroke};
-use crate::media::chart::slide::theme::{GRID, HEIGHT};
+use media::chart::plot::Color;
+use media::chart::slide::column;
+use media::chart::slide::labels::Area;
+use media::chart::slide::sheet::{Pixel, Sheet, bold, fill, regular, stroke};
+use media::chart::slide::theme::{GRID, HEIGHT};
 use paint::canvas::Canvas;
 use paint::font::advance;
 use plotters::style::text_anchor::HPos;

@@ -1,12 +1,12 @@
 //! What stands on a page of the deck, in pixels of a slide. `picture` draws these shapes, and `pptx` keeps them editable.
 
-use crate::media::chart::plot::{Color, Plot};
-use crate::media::chart::slide::labels::{Area, wrap};
-use crate::media::chart::slide::sheet::Pixel;
-use crate::media::chart::slide::theme::{SOFT, TEXT, darkened};
 use crate::review::slides::monthly::MonthlyChart;
 use crate::review::words::plain;
-use crate::style::Tone;
+use media::chart::plot::{Color, Plot};
+use media::chart::slide::labels::{Area, wrap};
+use media::chart::slide::sheet::Pixel;
+use media::chart::slide::theme::{SOFT, TEXT, darkened};
+use media::style::Tone;
 use paint::color::Rgb;
 use paint::font::width;
 use unicode_width::UnicodeWidthChar;

@@ -1,16 +1,16 @@
 //! Who calls whom, with each service coloured by its utilization. The bottleneck and single points of failure are framed.
 
 use super::shapes::{Align, Paragraph, Role, Shape, Text};
-use crate::media::chart::plot::Color;
-use crate::media::chart::slide::labels::Area;
-use crate::media::chart::slide::sheet::Pixel;
-use crate::media::chart::slide::theme::{SOFT, TEXT};
-use crate::media::html::layered::{Layout, Spacing, layout};
 use crate::review::words::utilization;
 use crate::review::{bottlenecks, words};
-use crate::style::Tone;
-use crate::units::{joined, plural};
 use itertools::{Itertools, chain};
+use media::chart::plot::Color;
+use media::chart::slide::labels::Area;
+use media::chart::slide::sheet::Pixel;
+use media::chart::slide::theme::{SOFT, TEXT};
+use media::html::layered::{Layout, Spacing, layout};
+use media::style::Tone;
+use media::units::{joined, plural};
 use paint::color::{Rgb, WHITE};
 use std::collections::{BTreeSet, VecDeque};
 use study::record::{Node, NodeKind, Topology};

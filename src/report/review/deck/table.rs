@@ -1,11 +1,11 @@
 //! Lays out a table in the largest letters that fit.
 
 use super::shapes::{Align, Paragraph, Shape, Text};
-use crate::media::chart::slide::labels::Area;
 use crate::review::slides::{Cell, Column, Rows};
-use crate::style::Tone;
-use crate::words::capital;
 use itertools::{Itertools, chain};
+use media::chart::slide::labels::Area;
+use media::style::Tone;
+use media::words::capital;
 use paint::color::Rgb;
 
 /// The sizes of text that are tried. The smallest is 12 pt.

@@ -3,10 +3,10 @@
 use super::{Cell, Column, Content, Row, Slide};
 use crate::review::plan::Plan;
 use crate::review::{conditions, summary, words};
-use crate::style::Tone;
-use crate::units::{objective_name, only_if, required};
-use crate::words::{by_key, capital};
 use itertools::chain;
+use media::style::Tone;
+use media::units::{objective_name, only_if, required};
+use media::words::{by_key, capital};
 use study::review::Review;
 
 const METHOD: &str = "A load meets the SLOs if all of these are met. A forecast gives the daily peak of each month. The \

@@ -1,15 +1,15 @@
 //! What limits the capacity: the utilization of each service, the SLO that is missed first, and the call graph.
 
 use super::{Cell, Column, Content, Row, Slide};
-use crate::media::chart::picture::Body;
-use crate::media::chart::plot::{Band, Color, Shade, ValueFormat};
 use crate::review::limit::Limit;
 use crate::review::words::{self, load, resource, whole_percent};
 use crate::review::{bottlenecks, costs, dates};
-use crate::style::Tone;
-use crate::units::{objective_name, only_if, plural, target};
-use crate::words::capital;
 use itertools::{Itertools, chain};
+use media::chart::picture::Body;
+use media::chart::plot::{Band, Color, Shade, ValueFormat};
+use media::style::Tone;
+use media::units::{objective_name, only_if, plural, target};
+use media::words::capital;
 use study::objectives::{Objective, Verdict};
 use study::review::{Case, Headroom, Review};
 use study::{MetricKey, Unit};

@@ -1,12 +1,10 @@
 //! Load, instances and headroom by hour, and whether autoscaling keeps up with the steepest ramp.
 
 use super::{Content, Slide};
-use crate::media::chart::plot::axis::extent;
-use crate::media::chart::plot::{
-    Axis, Band, Color, Curve, CurveKind, Plot, Shade, ValueFormat, values,
-};
 use crate::review::words::{self, load, whole_percent};
-use crate::units::{clock, only_if, seconds, three_digits};
+use media::chart::plot::axis::extent;
+use media::chart::plot::{Axis, Band, Color, Curve, CurveKind, Plot, Shade, ValueFormat, values};
+use media::units::{clock, only_if, seconds, three_digits};
 
 use itertools::{Itertools, chain};
 use study::review::{Day, Hour, Ramp, Review};

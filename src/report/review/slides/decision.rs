@@ -3,10 +3,10 @@
 use super::{Cell, Column, Content, Row, Slide, basis};
 use crate::review::plan::Plan;
 use crate::review::{deck, fixes, summary, words};
-use crate::style::Tone;
-use crate::units::{only_if, plural};
-use crate::words::capital;
 use itertools::chain;
+use media::style::Tone;
+use media::units::{only_if, plural};
+use media::words::capital;
 use study::review::Review;
 
 /// The most months that the decision has room for.
@@ -52,7 +52,7 @@ fn decision(record: &Review, months: usize, named: usize) -> Slide {
 }
 
 /// With all months and all conclusions, for the report.
-pub(in crate::review) fn in_full(record: &Review) -> Slide {
+pub fn in_full(record: &Review) -> Slide {
     let slos = basis::slos(record).map(|(topic, slos)| format!("{topic}: {slos}."));
     let next_year = Plan::advised(record).and_then(|plan| plan.next_year());
     decision(record, usize::MAX, usize::MAX).with_notes(chain!(

@@ -2,16 +2,16 @@
 
 use super::monthly::{Look, MonthlyChart, Series};
 use super::{Cell, Column, Content, Row, Slide};
-use crate::media::chart::plot::Color;
-use crate::media::document::Document;
 use crate::review::limit::{self, Limit};
 use crate::review::plan::Plan;
 use crate::review::words::{self, load, times};
 use crate::review::{bottlenecks, conditions, dates, findings};
-use crate::style::Tone;
-use crate::units::{only_if, plural};
-use crate::words::capital;
 use itertools::{Itertools, chain};
+use media::chart::plot::Color;
+use media::document::Document;
+use media::style::Tone;
+use media::units::{only_if, plural};
+use media::words::capital;
 use study::review::Review;
 
 const METHOD: &str = "Capacity is the highest steady load that meets all SLOs. It was found by simulating each system at \

@@ -2,8 +2,8 @@
 
 use super::{Cell, Column, Content, Row, Slide};
 use crate::review::words::{self, MIN_SHARE, rough_percent};
-use crate::units::only_if;
 use itertools::{Itertools, chain};
+use media::units::only_if;
 use study::review::{Dependency, Effect, Review, Trouble};
 
 /// A dependency is critical if this share of a workload's requests fails without it.
@@ -73,7 +73,7 @@ pub(crate) fn slide(record: &Review) -> Option<Slide> {
     let all = Vec::from_iter(all.sorted_by(|a, b| b.failed.total_cmp(&a.failed)));
     let worst = all.first()?;
     let (harmful, harmless): (Vec<_>, Vec<_>) = all.iter().partition(|outage| outage.is_harmful());
-    let groups = crate::words::by_key(harmful.iter().map(|outage| (outage.cells(), *outage)));
+    let groups = media::words::by_key(harmful.iter().map(|outage| (outage.cells(), *outage)));
     let rows = groups.iter().take(MAX_ROWS).map(|(cells, group)| {
         let services = group.iter().map(|outage| outage.service).join(", ");
         Row::of(chain([services], cells.clone()).map(Cell::plain))

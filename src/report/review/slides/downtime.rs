@@ -2,8 +2,8 @@
 
 use super::{Cell, Column, Content, Row, Slide};
 use crate::review::words::{self, minutes, rough_percent};
-use crate::units::only_if;
 use itertools::{Itertools, chain};
+use media::units::only_if;
 use study::review::Review;
 use study::weakest::{Kind, Scope, Weakest, Weakness};
 
@@ -34,7 +34,7 @@ fn events(risks: &Weakest) -> Vec<(&'static str, f64, String)> {
             .minutes_in_total
             .unwrap_or(weakness.bad_minutes_per_year)
     };
-    let events = crate::words::by_key(
+    let events = media::words::by_key(
         risks
             .weaknesses
             .iter()
@@ -44,7 +44,7 @@ fn events(risks: &Weakest) -> Vec<(&'static str, f64, String)> {
         let each = all.iter().filter_map(|weakness| {
             Some((weakness.parts.first()?.service.as_ref()?, cost(weakness)))
         });
-        let sums = crate::words::by_key(each)
+        let sums = media::words::by_key(each)
             .into_iter()
             .map(|(service, costs)| (service, costs.iter().sum::<f64>()));
         let named = sums
@@ -72,12 +72,12 @@ fn events(risks: &Weakest) -> Vec<(&'static str, f64, String)> {
     events
 }
 
-pub(crate) fn slide(record: &Review) -> Option<Slide> {
+pub fn slide(record: &Review) -> Option<Slide> {
     let risks = record.risks.as_ref()?;
     let total = risks.bad_minutes_per_year;
     let rows = events(risks).into_iter().map(|(event, cost, services)| {
         let cells = [
-            crate::words::capital(event),
+            media::words::capital(event),
             minutes(cost),
             rough_percent(cost / total),
             services,

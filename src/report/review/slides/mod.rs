@@ -3,10 +3,10 @@
 mod basis;
 pub(super) mod capacity;
 pub(super) mod day;
-pub(super) mod decision;
+pub mod decision;
 pub(super) mod demand;
 pub(super) mod dependencies;
-pub(super) mod downtime;
+pub mod downtime;
 pub(super) mod monthly;
 pub(super) mod needs;
 pub(super) mod objectives;
@@ -16,12 +16,12 @@ pub(super) mod spend;
 use super::plan::Plan;
 use super::summary::Tile;
 use super::words::plain;
-use crate::media::chart::picture::{Body, Picture};
-use crate::media::chart::plot::Plot;
-use crate::media::document::{Document, Table};
-use crate::style::Tone;
-use crate::units::joined;
 use itertools::{Itertools, chain};
+use media::chart::picture::{Body, Picture};
+use media::chart::plot::Plot;
+use media::document::{Document, Table};
+use media::style::Tone;
+use media::units::joined;
 use monthly::MonthlyChart;
 use study::Unit;
 use study::review::Review;
@@ -30,7 +30,7 @@ use study::review::Review;
 const MAX_ROWS: usize = 10;
 
 /// The slides of the PowerPoint file. They are about capacity alone.
-pub(crate) fn of_deck(record: &Review) -> Vec<Slide> {
+pub fn of_deck(record: &Review) -> Vec<Slide> {
     let mut slides = main(record);
     slides.retain(|slide| slide.has_news);
     slides
@@ -53,7 +53,7 @@ fn main(record: &Review) -> Vec<Slide> {
 }
 
 /// Those of the deck, and then those that only the report and the pictures have.
-pub(crate) fn all(record: &Review) -> Vec<Slide> {
+pub fn all(record: &Review) -> Vec<Slide> {
     let others = [
         Plan::advised(record).as_ref().and_then(spend::table),
         needs::needs(record, MAX_ROWS),
@@ -75,24 +75,24 @@ fn first_that_fits(record: &Review, layouts: impl Iterator<Item = Slide>) -> Opt
     layouts.find_or_last(|slide| super::deck::fits(record, slide))
 }
 
-pub(crate) struct Slide {
+pub struct Slide {
     /// The name of its files.
-    pub(crate) name: &'static str,
+    pub name: &'static str,
     /// Its finding.
     pub(crate) title: String,
     /// What its figures are.
     pub(crate) about: String,
     pub(crate) tiles: Vec<Tile>,
-    pub(crate) content: Content,
+    pub content: Content,
     /// Sentences below the content.
-    pub(crate) notes: Vec<String>,
+    pub notes: Vec<String>,
     /// Without any, it is left out of the deck. Its pictures are still written.
     pub(crate) has_news: bool,
     /// How its figures were found, for the speaker's notes.
     pub(crate) method: &'static str,
 }
 
-pub(crate) enum Content {
+pub enum Content {
     Table(Rows),
     /// Plots above each other. They become a picture, so the user's names belong in the text around them.
     Plots(Vec<Plot>),
@@ -101,9 +101,9 @@ pub(crate) enum Content {
     System,
 }
 
-pub(crate) struct Rows {
+pub struct Rows {
     pub(crate) columns: Vec<Column>,
-    pub(crate) rows: Vec<Row>,
+    pub rows: Vec<Row>,
 }
 
 pub(crate) struct Column {
@@ -111,13 +111,13 @@ pub(crate) struct Column {
     pub(crate) is_number: bool,
 }
 
-pub(crate) struct Row {
-    pub(crate) cells: Vec<Cell>,
+pub struct Row {
+    pub cells: Vec<Cell>,
 }
 
-pub(crate) struct Cell {
+pub struct Cell {
     /// It may have several lines.
-    pub(crate) text: String,
+    pub text: String,
     /// A second paragraph in smaller letters; it may be empty.
     pub(crate) detail: String,
     pub(crate) tone: Tone,

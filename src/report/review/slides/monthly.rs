@@ -1,14 +1,14 @@
 //! Values by month. PowerPoint gets them as a chart of its own, and the report and the pictures as a plot.
 
-use crate::media::chart::plot::{Axis, Color, Curve, CurveKind, Plot, ValueFormat, values};
 use crate::review::dates;
 use crate::review::words::plain;
+use media::chart::plot::{Axis, Color, Curve, CurveKind, Plot, ValueFormat, values};
 use study::review::Review;
 
 /// The most months that are named on the axis of the plot.
 const MAX_TICKS: usize = 7;
 
-pub(crate) struct MonthlyChart {
+pub struct MonthlyChart {
     pub(crate) months: Vec<String>,
     pub(crate) series: Vec<Series>,
     pub(crate) plot: Plot,

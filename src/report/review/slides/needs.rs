@@ -5,9 +5,9 @@ use crate::review::costs::{self, HORIZON, STAGES, TODAY, running};
 use crate::review::dates;
 use crate::review::plan::Plan;
 use crate::review::words::{self, counts};
-use crate::style::Tone;
-use crate::units::{joined, only_if, plural};
 use itertools::{Itertools, chain};
+use media::style::Tone;
+use media::units::{joined, only_if, plural};
 use study::review::{Footprint, Need, Review};
 
 /// `3 × 2 cores (2–8)`. Workers are named if they are all that the model states, or if they change.

@@ -1,15 +1,15 @@
 //! The SLOs: what they are, and whether they are met at each load, after each loss, and with the plan.
 
 use super::{Cell, Column, Content, Row, Slide};
-use crate::media::chart::plot::ValueFormat::Share;
 use crate::review::plan::Plan;
 use crate::review::words::{self, load, metric};
 use crate::review::{bottlenecks, dates, fixes, limit, summary};
-use crate::style::Tone;
-use crate::units::{
+use media::chart::plot::ValueFormat::Share;
+use media::style::Tone;
+use media::units::{
     NOTHING, joined, listed, milliseconds, objective_name, only_if, plural, required,
 };
-use crate::words::capital;
+use media::words::capital;
 
 use itertools::{Itertools, chain};
 use study::review::{Case, Concern, Level, LoadRow, Review, ReviewOutcome};

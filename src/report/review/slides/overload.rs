@@ -1,13 +1,13 @@
 //! The goodput during and after the hardest surge, also with the plan.
 
 use super::{Content, Slide};
-use crate::media::chart::plot::{
-    Axis, Band, Color, Curve, CurveKind, Plot, Shade, ValueFormat, mean, values,
-};
 use crate::review::dates;
 use crate::review::words::{self, MIN_SHARE, load, lost_in_surge, whole_percent};
-use crate::units::seconds;
 use itertools::chain;
+use media::chart::plot::{
+    Axis, Band, Color, Curve, CurveKind, Plot, Shade, ValueFormat, mean, values,
+};
+use media::units::seconds;
 use study::review::{Overload, Review, SURGE};
 
 /// The points of a curve, each the mean of some windows.

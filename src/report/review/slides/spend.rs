@@ -2,14 +2,14 @@
 
 use super::monthly::{Look, MonthlyChart, Series};
 use super::{Cell, Column, Content, Row, Slide};
-use crate::media::chart::plot::Color;
 use crate::review::plan::{Plan, Spend};
 use crate::review::words::load;
 use crate::review::{costs, dates, summary};
-use crate::style::Tone;
-use crate::units::{amount, only_if};
-use crate::words::capital;
 use itertools::chain;
+use media::chart::plot::Color;
+use media::style::Tone;
+use media::units::{amount, only_if};
+use media::words::capital;
 use std::ops::Range;
 
 const METHOD: &str = "A month costs the price of all instances and nodes that run at its daily peak. Autoscalers that scale in \

@@ -3,10 +3,10 @@
 
 use super::graph::{Graph, Part, crossings};
 use super::over_time::{self, per_window};
-use crate::media::chart::picture::{Body, Group, Picture, Strips};
-use crate::media::chart::plot::{Curve, CurveKind, FAILING, Measure, Plot, highest, mean, measure};
-use crate::units::only_if;
 use itertools::Itertools;
+use media::chart::picture::{Body, Group, Picture, Strips};
+use media::chart::plot::{Curve, CurveKind, FAILING, Measure, Plot, highest, mean, measure};
+use media::units::only_if;
 use std::collections::BTreeMap;
 use study::record::{RunRecord, Series, ServiceSeries};
 use study::{Column, SATURATED, Scope, column, utilized_resource};
@@ -45,7 +45,7 @@ pub(super) fn picture(record: &RunRecord) -> Option<Picture> {
 type Ranked = (Group, f64);
 
 /// The workloads first, then the services; each with the worst hit first. `None` without a service.
-fn groups(record: &RunRecord, graph: &Graph<'_>) -> Option<Vec<Group>> {
+pub fn groups(record: &RunRecord, graph: &Graph<'_>) -> Option<Vec<Group>> {
     let failing = graph.parts.iter().map(|part| highest(&part.failing));
     // All strips have the scale of the worst.
     let most = failing.fold(0.01, f64::max);
@@ -142,55 +142,4 @@ fn failures(series: &Series, failing: &[f64], most: f64) -> Option<Plot> {
 fn strip(series: &Series, what: Measure, values: &[f64], most: f64) -> Plot {
     let [mean, peak] = [mean(values), highest(values)].map(|value| what.format.text(value));
     over_time::strip(series, what, values, most).about(format!("mean {mean}, at most {peak}"))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::fixture::checkout;
-    use study::record::LinkKind;
-
-    #[test]
-    fn a_participant_of_transactions_has_the_strips_of_a_called_service() {
-        let (called, mut joined) = (checkout(), checkout());
-        let calls = joined
-            .topology
-            .links
-            .iter_mut()
-            .filter(|link| link.kind == LinkKind::Call);
-        calls.for_each(|link| link.kind = LinkKind::Transaction);
-        let strips = |record| {
-            Vec::from_iter(
-                groups(record, &Graph::of(record))
-                    .unwrap()
-                    .into_iter()
-                    .map(|group| (group.name, group.strips.len())),
-            )
-        };
-        assert_eq!(strips(&joined), strips(&called));
-    }
-
-    #[test]
-    fn the_worst_hit_come_first_and_strips_that_say_nothing_are_left_out() {
-        let record = checkout();
-        let groups = groups(&record, &Graph::of(&record)).unwrap();
-        let names: Vec<&str> = groups.iter().map(|p| p.name.as_str()).collect();
-        // All are as busy as each other here; the calls to them fail for as long, and differ in share.
-        let services = ["payment", "order", "gateway", "inventory"];
-        assert_eq!(names, [&["shoppers", "admins"][..], &services].concat());
-        let strips = |at: usize| -> Vec<&str> {
-            let strips = groups[at].strips.iter();
-            strips.map(|strip| strip.title.as_str()).collect()
-        };
-        let all = [
-            "worker utilization",
-            "requests waiting",
-            "calls failing",
-            "breakers open",
-        ];
-        assert_eq!(strips(0), ["calls failing"]);
-        assert_eq!(strips(2), all[..3]);
-        assert_eq!(strips(3), all);
-        assert_eq!(strips(5), all[..2]);
-    }
 }

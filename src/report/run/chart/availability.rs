@@ -3,10 +3,10 @@
 use super::over_time::{self, per_window};
 use super::traffic;
 use super::workloads::{ColoredWorkload, colored_workloads, remark, title_suffix};
-use crate::media::chart::picture::Picture;
-use crate::media::chart::plot::{Axis, Curve, Plot, Rule, measure, values};
 use crate::run::availability;
 use itertools::Itertools;
+use media::chart::picture::Picture;
+use media::chart::plot::{Axis, Curve, Plot, Rule, measure, values};
 use study::record::RunRecord;
 
 pub(super) fn picture(record: &RunRecord) -> Option<Picture> {

@@ -4,24 +4,24 @@
 
 use super::graph::{Graph, Part, crossings};
 use super::over_time::{self, per_window, total};
-use crate::media::chart::picture::{Body, Group, Picture, Strips};
-use crate::media::chart::plot::{Axis, Curve, CurveKind, FAILING, Plot, highest, measure};
-use crate::units::{joined, only_if, seconds};
 use itertools::{Itertools, chain};
+use media::chart::picture::{Body, Group, Picture, Strips};
+use media::chart::plot::{Axis, Curve, CurveKind, FAILING, Plot, highest, measure};
+use media::units::{joined, only_if, seconds};
 use study::falls_short;
 use study::record::{RunRecord, Series};
 
 /// More strips would be too low for their scale.
-const MAX_ROWS: usize = 8;
+pub const MAX_ROWS: usize = 8;
 
 /// A service or workload that failed.
-struct Row<'a> {
+pub struct Row<'a> {
     /// Its index in the graph.
-    part: usize,
-    name: &'a str,
-    failing: &'a [f64],
+    pub part: usize,
+    pub name: &'a str,
+    pub failing: &'a [f64],
     /// The spans in which it failed, as window numbers.
-    spans: Vec<(usize, usize)>,
+    pub spans: Vec<(usize, usize)>,
     masked: &'a [f64],
 }
 
@@ -62,7 +62,7 @@ pub(super) fn picture(record: &RunRecord) -> Option<Picture> {
 }
 
 /// Keeps the part that failed `first`, and those with the most calls that fail or get a fallback. Returns the number of the others.
-fn keep_worst(graph: &Graph<'_>, rows: &mut Vec<Row<'_>>, first: usize) -> usize {
+pub fn keep_worst(graph: &Graph<'_>, rows: &mut Vec<Row<'_>>, first: usize) -> usize {
     let weights = rows.iter().map(|row| {
         let ended = &graph.parts[row.part].ended;
         let harmed = chain(row.failing.iter().zip(ended), row.masked.iter().zip(ended));
@@ -97,7 +97,7 @@ impl Row<'_> {
     }
 
     /// The spans in which it failed, then those in which it was down behind a fallback.
-    fn outages(&self) -> impl Iterator<Item = (usize, usize)> {
+    pub fn outages(&self) -> impl Iterator<Item = (usize, usize)> {
         chain(self.spans.clone(), crossings(self.masked, 0.0, 0))
     }
 }
@@ -117,7 +117,7 @@ fn around(rows: &[Row<'_>], series: &Series) -> Axis {
 }
 
 /// Workloads first, then by depth in the call graph, then by the time of their failure.
-fn rows<'a>(graph: &'a Graph<'_>, series: &Series) -> Vec<Row<'a>> {
+pub fn rows<'a>(graph: &'a Graph<'_>, series: &Series) -> Vec<Row<'a>> {
     let first_fault_s = series
         .faults
         .iter()
@@ -165,7 +165,7 @@ fn beyond_noise(part: &Part<'_>, before: usize) -> Vec<f64> {
 }
 
 /// Pairs of rows, callee and caller, in which the callee was failing when its caller began to fail.
-fn arrows(graph: &Graph<'_>, rows: &[Row<'_>]) -> Vec<(usize, usize)> {
+pub fn arrows(graph: &Graph<'_>, rows: &[Row<'_>]) -> Vec<(usize, usize)> {
     let row = |part: usize| rows.iter().position(|row| row.part == part);
     let arrows = graph.calls.iter().filter_map(|(from, to)| {
         let (caller, callee) = (row(*from)?, row(*to)?);
@@ -174,82 +174,4 @@ fn arrows(graph: &Graph<'_>, rows: &[Row<'_>]) -> Vec<(usize, usize)> {
         (first <= began && began <= last && caller != callee).then_some((callee, caller))
     });
     arrows.sorted().dedup().collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::fixture::checkout;
-
-    #[test]
-    fn users_are_above_whom_they_call_and_arrows_lead_from_cause_to_effect() {
-        let record = checkout();
-        let graph = Graph::of(&record);
-        let rows = rows(&graph, &record.series);
-        let names: Vec<&str> = rows.iter().map(|row| row.name).collect();
-        // Of the calls of admins one in a hundred failed, of those to inventory none.
-        assert_eq!(names, ["shoppers", "gateway", "order", "payment"]);
-        assert_eq!(rows[3].spans, [(120, 150)]);
-        assert_eq!(arrows(&graph, &rows), [(1, 0), (2, 1), (3, 2)]);
-    }
-
-    #[test]
-    fn a_service_that_is_down_behind_a_fallback_has_no_failed_calls() {
-        let mut record = checkout();
-        let inventory = record.series.services.get_mut("inventory").unwrap();
-        inventory.instances_up = vec![1.0; inventory.arrivals.len()];
-        inventory.instances_up[120..140].fill(0.0);
-        let graph = Graph::of(&record);
-        let rows = rows(&graph, &record.series);
-        let position = rows.iter().position(|row| row.name == "inventory").unwrap();
-        assert_eq!(highest(rows[position].failing), 0.0);
-        assert_eq!(Vec::from_iter(rows[position].outages()), [(120, 140)]);
-        assert!(
-            arrows(&graph, &rows)
-                .iter()
-                .all(|(callee, _)| *callee != position)
-        );
-    }
-
-    #[test]
-    fn the_part_that_failed_first_is_never_left_out() {
-        let parts = (0..MAX_ROWS + 2).map(|depth| Part {
-            name: "",
-            is_workload: false,
-            depth,
-            failing: vec![1.0],
-            ended: vec![1000.0 - depth as f64],
-            masked: Vec::new(),
-            is_shielded: false,
-            open: Vec::new(),
-        });
-        let graph = Graph {
-            parts: parts.collect(),
-            calls: Vec::new(),
-        };
-        let mut rows = rows(
-            &graph,
-            &Series {
-                faults: Vec::new(),
-                ..checkout().series
-            },
-        );
-        assert_eq!(keep_worst(&graph, &mut rows, MAX_ROWS + 1), 2);
-        let kept = rows.iter().map(|row| row.part);
-        itertools::assert_equal(kept, chain(0..MAX_ROWS - 1, [MAX_ROWS + 1]));
-    }
-
-    #[test]
-    fn a_callee_that_failed_after_its_caller_has_no_arrow() {
-        let mut record = checkout();
-        let late = record
-            .series
-            .edges
-            .get_mut("order->payment.charge")
-            .unwrap();
-        late.failed.get_mut("timeout").unwrap()[..140].fill(0.0);
-        let graph = Graph::of(&record);
-        let rows = rows(&graph, &record.series);
-        assert_eq!(arrows(&graph, &rows), [(1, 0), (2, 1)]);
-    }
 }

@@ -4,8 +4,8 @@
 use super::over_time::{self, per_window};
 use super::workloads::{ColoredWorkload, colored_workloads, title_suffix};
 use super::{retries, traffic};
-use crate::media::chart::picture::Picture;
-use crate::media::chart::plot::{
+use media::chart::picture::Picture;
+use media::chart::plot::{
     Axis, Color, Curve, CurveKind, Plot, ValueFormat, add, highest, measure, stacked,
 };
 use std::collections::BTreeMap;
@@ -34,7 +34,7 @@ pub(crate) fn plot(record: &RunRecord, workloads: &[ColoredWorkload<'_>]) -> Opt
 }
 
 /// The most frequent kind first, which is at the bottom of the stack; each with its share of all failures.
-fn by_kind<'a>(workloads: impl Iterator<Item = &'a WorkloadSeries>) -> Vec<Curve> {
+pub fn by_kind<'a>(workloads: impl Iterator<Item = &'a WorkloadSeries>) -> Vec<Curve> {
     let mut failed: BTreeMap<&str, Vec<f64>> = BTreeMap::new();
     for (kind, rates) in workloads.flat_map(|workload| &workload.failed) {
         add(failed.entry(kind).or_default(), rates);
@@ -55,30 +55,4 @@ fn by_kind<'a>(workloads: impl Iterator<Item = &'a WorkloadSeries>) -> Vec<Curve
         Curve::new(name, color, CurveKind::Stack, rates)
     });
     curves.collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use std::collections::BTreeMap;
-
-    #[test]
-    fn kinds_are_stacked_the_most_frequent_lowest() {
-        let one = WorkloadSeries {
-            failed: BTreeMap::from([
-                ("error".into(), vec![1.0, 0.0]),
-                ("timeout".into(), vec![1.0, 2.0]),
-            ]),
-            ..WorkloadSeries::default()
-        };
-        let two = WorkloadSeries {
-            failed: BTreeMap::from([("error".into(), vec![0.5])]),
-            ..WorkloadSeries::default()
-        };
-        let curves = by_kind([&one, &two].into_iter());
-        let kinds: Vec<&str> = curves.iter().map(|c| c.name.as_str()).collect();
-        // 3 and 1.5 of 4.5.
-        assert_eq!(kinds, ["timeout 67 %", "error 33 %"]);
-        assert_eq!(stacked(&curves), [2.5, 2.0]);
-    }
 }

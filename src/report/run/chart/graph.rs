@@ -1,8 +1,8 @@
 //! The call graph: which part calls which, the depth of each, and the share of calls to it that failed over
 //! time. Drawing is done elsewhere.
 
-use crate::media::chart::plot::add;
 use itertools::{Itertools, chain};
+use media::chart::plot::add;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use study::record::{LinkKind, NodeKind, RunRecord, Topology};
 
@@ -10,32 +10,32 @@ use study::record::{LinkKind, NodeKind, RunRecord, Topology};
 const MAX_MASKED_FAILING: f64 = 0.5;
 
 /// Workloads and services, and the calls between them.
-pub(super) struct Graph<'a> {
-    pub(super) parts: Vec<Part<'a>>,
+pub struct Graph<'a> {
+    pub parts: Vec<Part<'a>>,
     /// Pairs of caller and callee, as indices of `parts`.
-    pub(super) calls: Vec<(usize, usize)>,
+    pub calls: Vec<(usize, usize)>,
 }
 
 /// A workload or a service.
-pub(super) struct Part<'a> {
-    pub(super) name: &'a str,
-    pub(super) is_workload: bool,
+pub struct Part<'a> {
+    pub name: &'a str,
+    pub is_workload: bool,
     /// The number of calls from the nearest workload; 0 for workloads.
-    pub(super) depth: usize,
+    pub depth: usize,
     /// Failed ÷ ended by window: the calls to a service, or the requests of a workload. NaN if none ended.
-    pub(super) failing: Vec<f64>,
+    pub failing: Vec<f64>,
     /// The number of these calls or requests by window, in all replications.
-    pub(super) ended: Vec<f64>,
+    pub ended: Vec<f64>,
     /// By window: 1 if it is a service without an instance up whose calls get a fallback response, else 0. May be empty.
-    pub(super) masked: Vec<f64>,
+    pub masked: Vec<f64>,
     /// Whether it is a service whose calls have only failed because their callers' policies rejected them.
-    pub(super) is_shielded: bool,
+    pub is_shielded: bool,
     /// The number of open breakers in its callers, mean over each window; empty if they have no breakers.
-    pub(super) open: Vec<f64>,
+    pub open: Vec<f64>,
 }
 
 impl<'a> Graph<'a> {
-    pub(super) fn of(record: &'a RunRecord) -> Self {
+    pub fn of(record: &'a RunRecord) -> Self {
         let (topology, depths) = (&record.topology, depths(&record.topology));
         // From the index of a node to the index of its part.
         let mut numbers: BTreeMap<usize, usize> = BTreeMap::new();
@@ -140,7 +140,7 @@ fn depths(Topology { nodes, links }: &Topology) -> Vec<usize> {
 
 /// The spans of windows in which a share is above a threshold, as the first window and the one after the last.
 /// Gaps of up to `patience` windows below the threshold or without a value do not end a span.
-pub(super) fn crossings(share: &[f64], threshold: f64, patience: usize) -> Vec<(usize, usize)> {
+pub fn crossings(share: &[f64], threshold: f64, patience: usize) -> Vec<(usize, usize)> {
     let mut spans: Vec<(usize, usize)> = Vec::new();
     for (window, value) in share.iter().enumerate() {
         // NaN counts as not above.
@@ -153,34 +153,4 @@ pub(super) fn crossings(share: &[f64], threshold: f64, patience: usize) -> Vec<(
         }
     }
     spans
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::fixture::checkout;
-
-    #[test]
-    fn crossings_bridge_short_gaps_only() {
-        let share = [0.0, 0.2, f64::NAN, 0.3, 0.0, 0.0, 0.0, 0.06, 0.05];
-        assert_eq!(crossings(&share, 0.05, 1), [(1, 4), (7, 8)]);
-        assert_eq!(crossings(&share, 0.05, 3), [(1, 8)]);
-        assert_eq!(crossings(&share, 0.05, 0), [(1, 2), (3, 4), (7, 8)]);
-        assert_eq!(crossings(&[], 0.05, 1), []);
-    }
-
-    #[test]
-    fn a_part_fails_as_the_calls_to_it_do() {
-        let record = checkout();
-        let graph = Graph::of(&record);
-        let part = |name: &str| graph.parts.iter().find(|part| part.name == name).unwrap();
-        assert_eq!(
-            ["shoppers", "gateway", "order", "payment"].map(|name| part(name).depth),
-            [0, 1, 2, 3]
-        );
-        assert_eq!(part("payment").failing[0], 0.0);
-        assert_eq!(part("payment").failing[130], 0.4);
-        assert_eq!(part("order").open[130], 0.25);
-        assert!(part("payment").open.is_empty());
-    }
 }

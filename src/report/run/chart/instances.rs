@@ -3,9 +3,9 @@
 use super::over_time::{self, per_window};
 use super::traffic;
 use super::workloads::colored_workloads;
-use crate::media::chart::picture::Picture;
-use crate::media::chart::plot::{Color, Curve, CurveKind, Plot};
-use crate::units::amount;
+use media::chart::picture::Picture;
+use media::chart::plot::{Color, Curve, CurveKind, Plot};
+use media::units::amount;
 use study::record::{InstanceSeries, RunRecord};
 
 /// As many as fit above each other on a slide.

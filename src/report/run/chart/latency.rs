@@ -4,13 +4,13 @@ use super::graph::crossings;
 use super::over_time::{self, per_window};
 use super::traffic;
 use super::workloads::{ColoredWorkload, colored_workloads, remark, title_suffix};
-use crate::media::chart::picture::Picture;
-use crate::media::chart::plot::{
+use crate::run::availability::by_window;
+use itertools::chain;
+use media::chart::picture::Picture;
+use media::chart::plot::{
     Axis, Band, Curve, CurveKind, FAILING, Measure, Plot, Rule, Shade, failing_up_to, highest,
     measure, values,
 };
-use crate::run::availability::by_window;
-use itertools::chain;
 use study::record::{RunRecord, WorkloadSeries};
 use study::{Figure, MetricKey, Statistic};
 
@@ -28,7 +28,7 @@ pub(super) fn picture(record: &RunRecord) -> Option<Picture> {
 }
 
 /// Several percentiles if there is one workload, the median and p99 of a few, p99 of many; with their objectives.
-pub(crate) fn plot(record: &RunRecord, workloads: &[ColoredWorkload<'_>]) -> Plot {
+pub fn plot(record: &RunRecord, workloads: &[ColoredWorkload<'_>]) -> Plot {
     let curves: Vec<Curve> = match workloads {
         [alone] => percentiles(record, alone),
         _ => (workloads.iter())

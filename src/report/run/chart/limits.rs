@@ -3,8 +3,8 @@
 use super::over_time::{self, per_window};
 use super::traffic;
 use super::workloads::colored_workloads;
-use crate::media::chart::picture::Picture;
-use crate::media::chart::plot::{Color, Curve, CurveKind};
+use media::chart::picture::Picture;
+use media::chart::plot::{Color, Curve, CurveKind};
 use study::record::RunRecord;
 
 /// The limits that change most; `None` if none does.

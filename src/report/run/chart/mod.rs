@@ -1,29 +1,29 @@
 //! The charts of a run. A new chart is a file that gives a [`Picture`], and a line in the list below.
 
-mod anatomy;
+pub mod anatomy;
 pub(crate) mod availability;
-mod cascade;
-pub(crate) mod failures;
-mod graph;
+pub mod cascade;
+pub mod failures;
+pub mod graph;
 mod instances;
-pub(crate) mod latency;
+pub mod latency;
 mod limits;
 mod nodes;
 pub(crate) mod over_time;
-pub(crate) mod queues;
+pub mod queues;
 mod retries;
-pub(crate) mod tail;
+pub mod tail;
 mod traffic;
-pub(crate) mod workloads;
+pub mod workloads;
 
 use super::text::verdict::{headline, missed};
 use crate::explain;
-use crate::media::Error;
-use crate::media::chart::plot::FAILING;
-use crate::media::chart::{Chart, Picture, slide};
-use crate::style::Tone;
-use crate::units::{joined, listed, percent};
-use crate::words::slo::name;
+use media::Error;
+use media::chart::plot::FAILING;
+use media::chart::{Chart, Picture, slide};
+use media::style::Tone;
+use media::units::{joined, listed, percent};
+use media::words::slo::name;
 use study::record::RunRecord;
 
 /// The charts of a run, in the order in which people look for them. A chart without data is left out.
@@ -46,16 +46,16 @@ const OF_A_RUN: [fn(&RunRecord) -> Option<Picture>; 12] = [
 ///
 /// # Errors
 /// When one cannot be drawn, which is a defect of this crate.
-pub(crate) fn draw(record: &RunRecord) -> Result<Vec<Chart>, Error> {
+pub fn draw(record: &RunRecord) -> Result<Vec<Chart>, Error> {
     slide::draw_all(&pictures(record), &alarm(record))
 }
 
-pub(crate) fn pictures(record: &RunRecord) -> Vec<Picture> {
+pub fn pictures(record: &RunRecord) -> Vec<Picture> {
     OF_A_RUN.iter().filter_map(|of| of(record)).collect()
 }
 
 /// `objective missed: p99 of admins · 56 % of the requests of shoppers failed`.
-fn alarm(record: &RunRecord) -> String {
+pub fn alarm(record: &RunRecord) -> String {
     let is_several = record.workloads.len() > 1;
     let of = |workload: &str| {
         let is_only = !is_several && record.workloads.contains_key(workload);
@@ -83,6 +83,3 @@ fn alarm(record: &RunRecord) -> String {
         .map(|(name, share)| format!("{} of the requests{} failed", percent(share), of(name)));
     joined(&[verdict, failed.unwrap_or_default()], " · ")
 }
-
-#[cfg(test)]
-mod tests;

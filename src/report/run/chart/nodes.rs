@@ -1,8 +1,8 @@
 //! The cores of nodes over time: which services take those of the busiest one, and how busy the others are.
 
 use super::over_time::{self, per_window};
-use crate::media::chart::picture::Picture;
-use crate::media::chart::plot::{Axis, Color, Curve, CurveKind, ValueFormat, add, mean};
+use media::chart::picture::Picture;
+use media::chart::plot::{Axis, Color, Curve, CurveKind, ValueFormat, add, mean};
 use study::record::{NodeSeries, RunRecord};
 
 /// `None` without a node that has cores.

@@ -1,10 +1,8 @@
 //! Common parts of all charts over the time of a run: the axis and the shaded spans.
 
-use crate::media::chart::picture::{Body, Picture};
-use crate::media::chart::plot::{
-    Axis, Band, Curve, CurveKind, Measure, Plot, Shade, ValueFormat, values,
-};
-use crate::units::seconds;
+use media::chart::picture::{Body, Picture};
+use media::chart::plot::{Axis, Band, Curve, CurveKind, Measure, Plot, Shade, ValueFormat, values};
+use media::units::seconds;
 use study::record::{FaultSpan, RunRecord, Series};
 
 /// The group of charts over time, which are zoomed together.

@@ -3,13 +3,13 @@
 
 use super::graph::crossings;
 use super::over_time::{self, per_window};
-use crate::media::chart::picture::Picture;
-use crate::media::chart::plot::{
+use crate::run::text::highlights::backlogs;
+use itertools::Itertools;
+use media::chart::picture::Picture;
+use media::chart::plot::{
     Axis, Band, Color, Curve, CurveKind, Plot, Shade, ValueFormat, highest, values,
 };
-use crate::run::text::highlights::backlogs;
-use crate::units::seconds;
-use itertools::Itertools;
+use media::units::seconds;
 use std::cmp::Reverse;
 use study::record::{QueueSeries, RunRecord, Series};
 
@@ -17,7 +17,7 @@ use study::record::{QueueSeries, RunRecord, Series};
 const STILL: usize = 3;
 
 /// The longest time in which messages waited and none was acknowledged.
-pub(crate) fn standstill(queue: &QueueSeries, window: f64) -> Option<(f64, f64)> {
+pub fn standstill(queue: &QueueSeries, window: f64) -> Option<(f64, f64)> {
     let windows = queue.depth.iter().zip(&queue.acknowledged);
     let still = windows.map(|(depth, acknowledged)| *depth >= 1.0 && *acknowledged <= 0.0);
     let spans = crossings(&Vec::from_iter(still.map(f64::from)), 0.0, 0).into_iter();
@@ -97,39 +97,4 @@ fn with_standstills(series: &Series, mut plot: Plot) -> Plot {
     });
     plot.bands.splice(0..0, bands);
     plot
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// 100 messages a second arrive. None is consumed from 10 s to 20 s, then 200 a second until the queue is empty.
-    fn outage() -> QueueSeries {
-        let mut queue = QueueSeries::default();
-        let mut depth = 0.0;
-        for second in 0..40 {
-            let acknowledged = match second {
-                10..20 => 0.0,
-                _ => f64::min(200.0, 100.0 + depth),
-            };
-            let before = depth;
-            depth += 100.0 - acknowledged;
-            queue.published.push(100.0);
-            queue.acknowledged.push(acknowledged);
-            queue.depth.push((before + depth) / 2.0);
-        }
-        queue
-    }
-
-    #[test]
-    fn dead_consumers_are_seen() {
-        assert_eq!(standstill(&outage(), 1.0), Some((10.0, 20.0)));
-        let dead = QueueSeries {
-            depth: (0..600).map(f64::from).collect(),
-            acknowledged: vec![0.0; 600],
-            ..QueueSeries::default()
-        };
-        assert_eq!(standstill(&dead, 1.0), Some((1.0, 600.0)));
-        assert_eq!(standstill(&QueueSeries::default(), 1.0), None);
-    }
 }

@@ -1,7 +1,7 @@
 //! The number of attempts per call: above 1, retries and hedges add load.
 
 use super::over_time;
-use crate::media::chart::plot::{Color, Curve, CurveKind, Plot};
+use media::chart::plot::{Color, Curve, CurveKind, Plot};
 use study::record::{EdgeSeries, RunRecord};
 
 /// Windows with fewer calls than this are left out: their attempts per call are mostly chance.

@@ -3,12 +3,10 @@
 
 use super::over_time;
 use super::workloads::{ColoredWorkload, colored_workloads, remark, title_suffix};
-use crate::media::chart::picture::Picture;
-use crate::media::chart::plot::axis::plottable;
-use crate::media::chart::plot::{
-    Axis, Color, Curve, CurveKind, Plot, Rule, ValueFormat, places, values,
-};
-use crate::units::three_digits;
+use media::chart::picture::Picture;
+use media::chart::plot::axis::plottable;
+use media::chart::plot::{Axis, Color, Curve, CurveKind, Plot, Rule, ValueFormat, places, values};
+use media::units::three_digits;
 use study::record::{ObjectiveRecord, RunRecord};
 use study::{Figure, MetricKey, Statistic};
 
@@ -48,7 +46,7 @@ pub(super) fn percentiles(record: &RunRecord) -> Option<Picture> {
 
 /// Latency by percentile, where each further nine takes the same space: the x value is 1 for all answers, 10
 /// for the slowest tenth, 100 for the slowest hundredth.
-pub(crate) fn by_percentile(record: &RunRecord, workloads: &[ColoredWorkload<'_>]) -> Plot {
+pub fn by_percentile(record: &RunRecord, workloads: &[ColoredWorkload<'_>]) -> Plot {
     let curves = curves(record, workloads, |latency, share| (1.0 / share, latency));
     let decades = decades(places(&curves).map(|rank| 1.0 / rank));
     let ranks = std::iter::once(2.0).chain((1..=decades).map(|nines| 10f64.powi(nines)));
@@ -123,7 +121,7 @@ fn objective(objective: &ObjectiveRecord) -> Option<(String, f64, f64)> {
 
 /// Latencies with the share of slower answers, down to [`MIN_SHARE`]. The slowest answer is left out: its share is
 /// 0, which a log axis cannot show.
-fn tail(ccdf: &[(f64, f64)]) -> Vec<(f64, f64)> {
+pub fn tail(ccdf: &[(f64, f64)]) -> Vec<(f64, f64)> {
     let known = ccdf.iter().copied();
     let known = known.filter(|(ms, share)| ms.is_finite() && *ms > 0.0 && *share >= MIN_SHARE);
     let known = known.map(|(ms, share)| (plottable(ms), share.min(1.0)));
@@ -134,34 +132,4 @@ fn tail(ccdf: &[(f64, f64)]) -> Vec<(f64, f64)> {
         tail.insert(0, (fastest, 1.0));
     }
     tail
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::fixture::checkout;
-
-    #[test]
-    fn a_tail_begins_with_all_answers_and_ends_where_there_is_no_slower_one() {
-        let points = [(1.0, 0.5), (2.0, 0.1), (3.0, 0.01), (4.0, 0.0)];
-        assert_eq!(
-            tail(&points),
-            [(1.0, 1.0), (1.0, 0.5), (2.0, 0.1), (3.0, 0.01)]
-        );
-    }
-
-    #[test]
-    fn an_objective_is_a_cross_on_both_charts() {
-        let record = checkout();
-        let plot = by_percentile(&record, &colored_workloads(&record));
-        let cross = plot.curves.last().unwrap();
-        assert_eq!(
-            (cross.kind, cross.name.as_str()),
-            (CurveKind::Cross, "SLO p99 ≤ 400 ms")
-        );
-        assert_eq!(cross.x.as_ref().unwrap()[0].round(), 100.0);
-        assert_eq!(cross.y, [400.0]);
-        let ticks: Vec<String> = plot.x.ticks(8.0).into_iter().map(|tick| tick.1).collect();
-        assert_eq!(ticks[..4], ["p50", "p90", "p99", "p99.9"]);
-    }
 }

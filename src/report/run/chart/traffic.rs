@@ -3,10 +3,10 @@
 
 use super::over_time;
 use super::workloads::ColoredWorkload;
-use crate::media::chart::plot::{
+use crate::run::availability::failed;
+use media::chart::plot::{
     Axis, Curve, CurveKind, Plot, ValueFormat, add, highest, measure, values,
 };
-use crate::run::availability::failed;
 use study::record::RunRecord;
 
 /// One curve for each of these workloads.

@@ -1,12 +1,12 @@
 //! Which workloads a chart names, and their colours. They are the same in every chart of a run.
 
-use crate::media::chart::plot::{Color, CurveKind};
 use crate::run::text::verdict::missed;
+use media::chart::plot::{Color, CurveKind};
 use std::collections::BTreeSet;
 use study::record::{RunRecord, WorkloadSeries};
 
 /// A workload on the charts.
-pub(crate) struct ColoredWorkload<'a> {
+pub struct ColoredWorkload<'a> {
     pub(crate) name: &'a str,
     pub(crate) series: &'a WorkloadSeries,
     pub(crate) color: Color,
@@ -53,7 +53,7 @@ pub(crate) fn worst_first<'a>(
 
 /// All workloads, those without a name first, so that the others are drawn over them. If there are more workloads than
 /// colours, the worst get a colour.
-pub(crate) fn colored_workloads(record: &RunRecord) -> Vec<ColoredWorkload<'_>> {
+pub fn colored_workloads(record: &RunRecord) -> Vec<ColoredWorkload<'_>> {
     let mut chosen = worst_first(record, record.series.workloads.keys());
     chosen.truncate(Color::OWN.len());
     chosen.sort();

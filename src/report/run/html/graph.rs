@@ -1,9 +1,9 @@
 //! The call graph of a run, with what was measured.
 
-use crate::media::html::topology;
-use crate::media::html::topology::{Edge, NodeBox};
-use crate::units::{count, percent, rate, three_digits};
 use maud::{Html, html};
+use media::html::topology;
+use media::html::topology::{Edge, NodeBox};
+use media::units::{count, percent, rate, three_digits};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use study::record::{Entry, Feature, Link, LinkKind, Node, NodeKind, RunRecord};
@@ -30,7 +30,11 @@ pub(crate) fn draw(record: &RunRecord) -> Option<Html> {
 }
 
 /// Keeps the boxes with the most failed calls, then with the most calls, in and out; and the arrows between them.
-fn most_notable(boxes: Vec<NodeBox>, links: Vec<Edge>, most: usize) -> (Vec<NodeBox>, Vec<Edge>) {
+pub fn most_notable(
+    boxes: Vec<NodeBox>,
+    links: Vec<Edge>,
+    most: usize,
+) -> (Vec<NodeBox>, Vec<Edge>) {
     let mut calls = vec![(0, 0); boxes.len()];
     for link in &links {
         for end in [link.from, link.to] {
@@ -132,38 +136,5 @@ fn node_box(record: &RunRecord, node: &Node) -> NodeBox {
         detail,
         busy,
         zones: node.zones.clone(),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_large_graph_keeps_what_fails_and_then_what_is_busy() {
-        let boxes = ["idle", "front", "broken", "busy"].map(|name| NodeBox {
-            name: name.into(),
-            kind: NodeKind::Service,
-            note: String::new(),
-            detail: String::new(),
-            busy: None,
-            zones: Vec::new(),
-        });
-        let links = [(0, 5, 0), (2, 2, 1), (3, 900, 0)].map(|(to, ended, failed)| Edge {
-            from: 1,
-            to,
-            label: String::new(),
-            is_call: true,
-            ended,
-            failed,
-        });
-        let kept = |most| {
-            let (boxes, links) = most_notable(boxes.to_vec(), links.to_vec(), most);
-            let ends = |link: &Edge| format!("{}->{}", boxes[link.from].name, boxes[link.to].name);
-            Vec::from_iter(links.iter().map(ends))
-        };
-        assert_eq!(kept(2), ["front->broken"]);
-        assert_eq!(kept(3), ["front->broken", "front->busy"]);
-        assert_eq!(kept(4), ["front->idle", "front->broken", "front->busy"]);
     }
 }

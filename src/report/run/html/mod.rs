@@ -1,21 +1,21 @@
 //! The report of a run: the verdict and an overview in pictures, then what explains it, then everything that was measured.
 
-pub(crate) mod graph;
+pub mod graph;
 pub(crate) mod snapshot;
-mod tables;
-mod users;
+pub mod tables;
+pub mod users;
 pub(crate) mod verdict;
 
 use super::chart;
 use super::chart::workloads::colored_workloads;
 use super::chart::{availability, latency, over_time};
 use super::text::verdict::missed;
-use crate::media::chart::plot::Plot;
-use crate::media::html::plot::Plots;
-use crate::media::html::shell::{Section, page};
-use crate::media::html::{About, picture};
-use crate::units::{count, plural, seconds};
 use maud::{Html, html};
+use media::chart::plot::Plot;
+use media::html::plot::Plots;
+use media::html::shell::{Section, page};
+use media::html::{About, picture};
+use media::units::{count, plural, seconds};
 use snapshot::Snapshot;
 use study::folder::RunFolder;
 use study::record::{Entry, RunRecord};
@@ -111,9 +111,6 @@ fn facts(run: &RunFolder) -> Html {
             span { "fingerprint " b.mono { (record.fingerprint) } }
             span { "stormglass " b { (run.manifest.program.version) } }
         }
-        (crate::media::html::command(&run.manifest.command))
+        (media::html::command(&run.manifest.command))
     }
 }
-
-#[cfg(test)]
-mod tests;

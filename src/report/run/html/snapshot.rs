@@ -1,14 +1,12 @@
 //! The charts of an interactive page: those of the report, each with a dashed curve of the setting before.
 
 use super::verdict::figures;
-use crate::media::chart::plot::{
-    Axis, Color, Curve, CurveKind, Plot, ValueFormat, add, measure, values,
-};
 use crate::run::availability::by_window;
 use crate::run::chart::workloads::{colored_workloads, worst_first};
 use crate::run::chart::{availability, latency, over_time, queues};
 use crate::run::text::verdict::is_without_data;
-use crate::units::milliseconds;
+use media::chart::plot::{Axis, Color, Curve, CurveKind, Plot, ValueFormat, add, measure, values};
+use media::units::milliseconds;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use study::MetricKey;

@@ -1,8 +1,8 @@
 //! Everything that a run measured, as tables.
 
-use crate::media::chart::plot::value_format::ValueFormat;
-use crate::media::document::{Cell, Document, Table};
-use crate::units::count;
+use media::chart::plot::value_format::ValueFormat;
+use media::document::{Cell, Document, Table};
+use media::units::count;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use study::figures::{ComponentKind, Row, kind};
@@ -10,7 +10,7 @@ use study::objectives::Verdict;
 use study::record::{Entry, RunRecord, Value};
 
 /// The kinds of components that have tables, and the titles.
-const TABLES: [(&str, &str); 12] = [
+pub const TABLES: [(&str, &str); 12] = [
     ("services", "Services"),
     ("nodes", "Nodes"),
     ("pools", "Connection pools"),
@@ -27,7 +27,7 @@ const TABLES: [(&str, &str); 12] = [
 /// Counts that are red unless they are 0.
 const ALARMING: [&str; 3] = ["refused", "bulkhead.refused", "false_positives"];
 /// Longer tables make the page too large for a browser; the result folder has all rows.
-const MAX_ROWS: usize = 500;
+pub const MAX_ROWS: usize = 500;
 /// The same for the list of metrics, whose rows are short.
 const MAX_METRICS: usize = 10_000;
 
@@ -53,14 +53,14 @@ pub(super) fn of(record: &RunRecord) -> Document {
 }
 
 /// A row for each component of a kind, and a column for each of the wanted figures that at least one of them has.
-fn table(
+pub fn table(
     (id, title): (&str, &str),
     record: &RunRecord,
     kind: &ComponentKind,
     is_wanted: impl Fn(&Row) -> bool,
     doc: &mut Document,
 ) {
-    let entries = most_notable(title, record.of(kind), doc);
+    let entries = most_notable(title, study::entries(record, kind), doc);
     let mut table = Table::of(&entries).column(kind.singular, |(name, _)| name.clone());
     let is_there = |row: &Row| entries.iter().any(|it| it.1.get(&row.key).is_some());
     for row in kind.rows.iter().filter(|it| is_wanted(it) && is_there(it)) {
@@ -175,62 +175,5 @@ fn unit(name: &str) -> ValueFormat {
             }
             _ => ValueFormat::Count,
         },
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::fixture;
-
-    fn html_of(key: &str, record: &RunRecord) -> String {
-        let doc = Document::write(|doc| table((key, ""), record, kind(key), |_| true, doc));
-        doc.markup().into_string()
-    }
-
-    #[test]
-    fn every_kind_of_component_has_a_table() {
-        for kind in study::figures::kinds() {
-            let is_listed = TABLES.iter().any(|(key, _)| *key == kind.key);
-            assert!(is_listed || kind.key == "workloads", "{}", kind.key);
-        }
-    }
-
-    #[test]
-    fn a_long_table_keeps_what_fails_and_what_is_busy() {
-        let mut record = fixture::checkout();
-        let service = |n: u64| {
-            let refused = u64::from(n == 0);
-            let figures = [("arrivals", n.into()), ("refused", refused.into())];
-            (format!("s{n}x"), Entry::from_iter(figures))
-        };
-        record.services = (0..=MAX_ROWS as u64).map(service).collect();
-        let text = html_of("services", &record);
-        assert!(text.contains("The 500 of 501 "), "{text}");
-        let shown = ["s0x", "s1x", "s2x"].map(|name| text.contains(name));
-        assert_eq!(shown, [true, false, true]);
-    }
-
-    #[test]
-    fn every_figure_of_a_record_has_a_column_with_its_unit() {
-        let mut record = fixture::checkout();
-        let service = Entry::from_iter([
-            ("kind", Value::Word("lease".into())),
-            ("known", fixture::within(2.5, 0.0).into()),
-            ("down_detected_ms.count", 3.into()),
-            ("down_detected_ms.mean", fixture::within(1500.0, 0.0).into()),
-        ]);
-        record.discovery = BTreeMap::from([("pay".to_owned(), service)]);
-        let text = html_of("discovery", &record);
-        for part in ["kind", "known", "down detected count", "down detected mean"] {
-            assert!(
-                text.contains(&format!(">{part}</button>")),
-                "{part}: {text}"
-            );
-        }
-        assert!(
-            text.contains(">1.5 s<") && text.contains(">lease<") && text.contains(">3<"),
-            "{text}"
-        );
     }
 }

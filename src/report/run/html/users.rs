@@ -1,15 +1,15 @@
 //! What users saw: for each workload its availability, its requests and failures, and its latency, over
 //! time and as a distribution.
 
-use crate::media::chart::plot::{
-    Axis, Color, Curve, CurveKind, Plot, ValueFormat, highest, measure, stacked, values,
-};
-use crate::media::html::plot::Plots;
 use crate::run::availability::failed;
 use crate::run::chart::over_time::plot;
 use crate::run::chart::workloads::{ColoredWorkload, colored_workloads, worst_first};
 use crate::run::chart::{availability, failures, latency, tail};
 use maud::{Html, html};
+use media::chart::plot::{
+    Axis, Color, Curve, CurveKind, Plot, ValueFormat, highest, measure, stacked, values,
+};
+use media::html::plot::Plots;
 use study::record::{RunRecord, Series, WorkloadSeries};
 
 /// The largest number of workloads that are shown unfolded.
@@ -99,7 +99,7 @@ fn against_rate(workload: &WorkloadSeries) -> Option<Plot> {
 }
 
 /// The share of successes in each range of latency; the ranges are equally wide on a log scale.
-fn distribution(workload: &WorkloadSeries) -> Option<Plot> {
+pub fn distribution(workload: &WorkloadSeries) -> Option<Plot> {
     let (low, _) = workload.ccdf.first()?;
     let (high, _) = workload.ccdf.last()?;
     let (low, high) = (low.max(1e-6), *high);
@@ -131,7 +131,7 @@ fn distribution(workload: &WorkloadSeries) -> Option<Plot> {
 }
 
 /// The share of answers that are slower, interpolated from the points of the distribution.
-fn slower(ccdf: &[(f64, f64)], than: f64) -> f64 {
+pub fn slower(ccdf: &[(f64, f64)], than: f64) -> f64 {
     let at = ccdf.partition_point(|(ms, _)| *ms <= than);
     let before = at.checked_sub(1).map_or((0.0, 1.0), |at| ccdf[at]);
     let Some(after) = ccdf.get(at) else {
@@ -139,24 +139,4 @@ fn slower(ccdf: &[(f64, f64)], than: f64) -> f64 {
     };
     let share = (than - before.0) / (after.0 - before.0).max(f64::MIN_POSITIVE);
     before.1 + (after.1 - before.1) * share
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_distribution_has_every_success_once() {
-        // Half take 1 ms, half between 1 and 100.
-        let workload = WorkloadSeries {
-            ccdf: vec![(1.0, 0.5), (10.0, 0.25), (100.0, 0.0)],
-            ..WorkloadSeries::default()
-        };
-        let plot = distribution(&workload).unwrap();
-        let sum: f64 = plot.curves[0].y.iter().sum();
-        assert!((sum - 1.0).abs() < 1e-12, "{sum}");
-        assert!((slower(&workload.ccdf, 55.0) - 0.125).abs() < 1e-12);
-        assert_eq!(slower(&workload.ccdf, 0.0), 1.0);
-        assert_eq!(slower(&workload.ccdf, 1e9), 0.0);
-    }
 }

@@ -1,15 +1,15 @@
 //! The first part of the report: whether the objectives were met, and by how much.
 
 use super::snapshot::Snapshot;
-use crate::media::chart::plot::value_format::ValueFormat;
-use crate::media::html::{lines, prose};
 use crate::run::chart::workloads::worst_first;
 use crate::run::text::highlights;
 use crate::run::text::verdict::{harms, headline, mark, remarks, stated};
 use crate::run::text::violation;
-use crate::units::{availability, count, milliseconds, request_rate};
-use crate::words::capital;
-use crate::words::slo::{label, measured, target};
+use media::chart::plot::value_format::ValueFormat;
+use media::html::{lines, prose};
+use media::units::{availability, count, milliseconds, request_rate};
+use media::words::capital;
+use media::words::slo::{label, measured, target};
 
 use maud::{Html, html};
 use study::record::{Entry, ObjectiveRecord, RunRecord};

@@ -1,8 +1,8 @@
 //! Columns and notes of the page's tables: figures selected by their keys, each written in its unit.
 
-use crate::media::document::Table;
-use crate::style::Tone;
-use crate::units::{NOTHING, count, figure, seconds, share};
+use media::document::Table;
+use media::style::Tone;
+use media::units::{NOTHING, count, figure, seconds, share};
 use std::cmp::Reverse;
 use study::Unit;
 use study::figures::{ComponentKind, kind};

@@ -1,8 +1,8 @@
 //! One line for what a model is about: the time without a leader, the transactions in doubt, the backlog of a queue.
 
 use crate::explain::rows::per_run;
-use crate::units::{count, milliseconds, only_if, percent, plural, seconds};
 use itertools::{Itertools, chain};
+use media::units::{count, milliseconds, only_if, percent, plural, seconds};
 use std::collections::BTreeMap;
 use study::of_maximum;
 use study::record::{Entry, Feature, RunRecord};

@@ -1,24 +1,24 @@
 //! The page that a run prints. Its answer fits one screen; the verbose page, which is also its Markdown, adds all tables.
 
 mod columns;
-mod components;
-mod deployments;
+pub mod components;
+pub mod deployments;
 pub(crate) mod highlights;
-mod orders;
-mod replay;
+pub mod orders;
+pub mod replay;
 mod timeline;
 pub(crate) mod verdict;
 mod workloads;
 
 use crate::explain::diagnosis::{StoryRoom, other_problems, write_stories};
-use crate::media::document::{Document, Role, WIDE};
-use crate::media::page::Page;
 use crate::sections::assumptions;
-use crate::style::{Style, Tone};
-use crate::units::{count, plural, seconds};
-use crate::words::doubts::by_kind;
-use crate::words::{by_key, capital};
 use itertools::Itertools;
+use media::document::{Document, Role, WIDE};
+use media::page::Page;
+use media::style::{Style, Tone};
+use media::units::{count, plural, seconds};
+use media::words::doubts::by_kind;
+use media::words::{by_key, capital};
 use study::explain::Explanation;
 use study::record::{Entry, RunRecord, Violation, Withheld};
 use study::{Diagnosis, explain_and_diagnose, kept_flags};
@@ -291,6 +291,3 @@ fn facts(record: &RunRecord, doc: &mut Document) {
         doc.paragraph(Tone::Faint, 2, text);
     }
 }
-
-#[cfg(test)]
-mod tests;

@@ -1,8 +1,8 @@
 //! The page's table of orders: the states in which they ended, the best first.
 
-use crate::media::document::{Document, Table};
-use crate::style::Tone;
-use crate::units::{count, milliseconds, percent};
+use media::document::{Document, Table};
+use media::style::Tone;
+use media::units::{count, milliseconds, percent};
 use study::record::Entry;
 
 /// The states in which orders end, the best first.
@@ -31,7 +31,7 @@ const STATES: [(&str, Tone, &str); 9] = [
 ];
 
 /// What went wrong with orders, in a line for the verdict: `3,059 of 90,261 orders are wrong: 3,059 corrupt`.
-pub(super) fn wrong(orders: &Entry) -> Option<String> {
+pub fn wrong(orders: &Entry) -> Option<String> {
     let bad = STATES.iter().filter(|(_, tone, _)| *tone == Tone::Bad);
     let bad = bad.map(|(state, ..)| (*state, orders.count(state)));
     let bad: Vec<(&str, u64)> = bad.filter(|(_, n)| *n > 0).collect();
@@ -45,7 +45,7 @@ pub(super) fn wrong(orders: &Entry) -> Option<String> {
 }
 
 /// A row for each state in which orders ended.
-pub(super) fn write(orders: Option<&Entry>, doc: &mut Document) {
+pub fn write(orders: Option<&Entry>, doc: &mut Document) {
     let Some(orders) = orders else {
         return;
     };
@@ -65,40 +65,6 @@ pub(super) fn write(orders: Option<&Entry>, doc: &mut Document) {
             Tone::Plain,
             2,
             &format!("time until an order is complete: p50 {p50}, p99 {p99}"),
-        );
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::style::Style;
-    use study::record::Value;
-
-    #[test]
-    fn states_without_orders_are_left_out_and_lines_fit() {
-        let orders = Entry::from_iter([
-            ("workload", Value::Word("shoppers".into())),
-            ("placed", 1_234_567.into()),
-            ("confirmed", 1_234_000.into()),
-            ("unacknowledged", 60.into()),
-            ("corrupt", 500.into()),
-            ("lost", 7.into()),
-            ("stuck", 0.into()),
-        ]);
-        let page = Document::write(|doc| write(Some(&orders), doc)).page(&Style::default());
-        assert!(
-            page.lines().all(|line| line.chars().count() <= 80),
-            "{page}"
-        );
-        assert!(
-            page.contains("1,234,000") && page.contains("lost"),
-            "{page}"
-        );
-        assert!(!page.contains("stuck"), "{page}");
-        assert_eq!(
-            wrong(&orders).unwrap(),
-            "507 of 1,234,567 orders are wrong: 500 corrupt, 7 lost"
         );
     }
 }

@@ -3,16 +3,16 @@
 
 use super::highlights::backlogs;
 use super::workloads::worst_first;
-use crate::media::chart::round::availability_floor;
-use crate::media::document::Document;
-use crate::media::page::Page;
-use crate::media::sparkline::{fold, line, mark};
 use crate::run::availability;
-use crate::style::{Style, Tone};
-use crate::units::{
+use media::chart::round::availability_floor;
+use media::document::Document;
+use media::page::Page;
+use media::sparkline::{fold, line, mark};
+use media::style::{Style, Tone};
+use media::units::{
     amount, availability, clock, count, milliseconds, only_if, request_rate, seconds,
 };
-use crate::words::by_key;
+use media::words::by_key;
 use study::record::{FaultSpan, MAX_FAULT_SPANS, RunRecord, WorkloadSeries};
 use unicode_width::UnicodeWidthStr;
 

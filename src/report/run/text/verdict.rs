@@ -1,12 +1,12 @@
 //! The first lines of the page: whether the SLOs are met. The verdicts themselves come from the record.
 
 use super::orders;
-use crate::media::document::{Document, Role, Table};
-use crate::style::Tone;
-use crate::units::{availability, count, joined, only_if, percent, plural, seconds, three_digits};
-use crate::words::doubts::is_incomplete;
-use crate::words::slo::{LOST_MESSAGES, harm, label, measured, target};
 use itertools::Itertools;
+use media::document::{Document, Role, Table};
+use media::style::Tone;
+use media::units::{availability, count, joined, only_if, percent, plural, seconds, three_digits};
+use media::words::doubts::is_incomplete;
+use media::words::slo::{LOST_MESSAGES, harm, label, measured, target};
 use study::objectives::Verdict;
 use study::record::{Budget, Harm, ObjectiveRecord, RunRecord};
 use study::{Figure, Kind, MetricKey, Unit};

@@ -2,13 +2,13 @@
 
 use super::columns::{counts, failures, table};
 use super::verdict::missed;
-use crate::media::document::{Document, Table};
-use crate::units::interval::{figure_within, with_interval};
-use crate::units::{
+use itertools::Itertools;
+use media::document::{Document, Table};
+use media::units::interval::{figure_within, with_interval};
+use media::units::{
     count, figure, joined, milliseconds, only_if, percent, plural, recovery_time, request_rate,
     seconds,
 };
-use itertools::Itertools;
 use std::cmp::Reverse;
 use study::record::{Entry, RunRecord};
 use study::{Kind, MetricKey, Recovered, Unit};

@@ -1,8 +1,8 @@
 //! What a row of consequences is called, and how its values are written.
 
-use crate::units::{self, NOTHING, figure, only_if, percent};
-use crate::words::metric::metric;
 use itertools::Itertools;
+use media::units::{self, NOTHING, figure, only_if, percent};
+use media::words::metric::metric;
 use study::{Consequence, Consequences, Effect, Figure, Kind, MetricKey, Subject, Unit};
 
 /// `p99 of shoppers`. A workload or a transaction is named only if the table has several.

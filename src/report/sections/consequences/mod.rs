@@ -7,7 +7,7 @@ mod verdict;
 pub(crate) use table::{Rows, data};
 pub(crate) use verdict::{headline, price};
 
-use crate::media::document::{Document, Media};
+use media::document::{Document, Media};
 use study::Consequences;
 
 /// Where a table is one part of a summary, that has room for so many rows.

@@ -2,12 +2,12 @@
 
 use super::cells::{is_counted, label, place, value};
 use super::verdict::{NAMED_IN_PRICE, gain, weighed_price};
-use crate::media::data::{Cells, DataTable};
-use crate::media::document::{Cell, Document, Media, Table};
 use crate::sections::slo_cells::{MAY_MISS, marked};
-use crate::style::Tone;
-use crate::units::{joined, only_if, plural};
 use itertools::Itertools;
+use media::data::{Cells, DataTable};
+use media::document::{Cell, Document, Media, Table};
+use media::style::Tone;
+use media::units::{joined, only_if, plural};
 use study::objectives::Verdict;
 use study::{Consequence, Consequences, Effect, Figure, Subject};
 

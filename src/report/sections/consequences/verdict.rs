@@ -1,9 +1,9 @@
 //! The sentences above the table: what to do, and at which price.
 
 use super::cells::{label, place, value};
-use crate::style::Tone;
-use crate::units::{joined, only_if};
 use itertools::Itertools;
+use media::style::Tone;
+use media::units::{joined, only_if};
 use std::cmp::Reverse;
 use study::objectives::Verdict;
 use study::{Choice, Consequence, Consequences, Effect, PriceItem, Subject};

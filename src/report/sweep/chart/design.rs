@@ -2,14 +2,14 @@
 //! has which values.
 
 use super::words;
-use crate::media::chart::plot::axis::extent;
-use crate::media::chart::plot::{Axis, ValueFormat};
-use crate::style::Style;
 use crate::sweep::{Names, Ranking, by_interest, objectives};
-use crate::units::interval::figure_within;
-use crate::units::{joined, only_if};
-use crate::words::shorten::shorten;
 use itertools::Itertools;
+use media::chart::plot::axis::extent;
+use media::chart::plot::{Axis, ValueFormat};
+use media::style::Style;
+use media::units::interval::figure_within;
+use media::units::{joined, only_if};
+use media::words::shorten::shorten;
 use std::collections::BTreeMap;
 use study::objectives::{Objective, Verdict};
 use study::record::Estimate;
@@ -26,12 +26,12 @@ const MAX_PANELS: usize = 16;
 const MAX_NAMED_AXES: usize = 1;
 
 /// The varied axes of a sweep and its figures.
-pub(super) struct Design<'a> {
+pub struct Design<'a> {
     pub(super) name: &'a str,
     pub(super) record: &'a SweepRecord,
     pub(super) ranking: &'a Ranking,
     /// The horizontal axis, then that of the lines, then those of the panels.
-    pub(super) axes: Vec<Dimension>,
+    pub axes: Vec<Dimension>,
     /// Whether an axis has lines; otherwise the panels begin with the second.
     has_lines: bool,
     /// The indices of the figures that are drawn.
@@ -41,37 +41,37 @@ pub(super) struct Design<'a> {
 }
 
 /// A path that has several values.
-pub(super) struct Dimension {
+pub struct Dimension {
     /// The path in words.
-    pub(super) name: String,
+    pub name: String,
     /// The positions of the paths that change together in it.
     pub(super) paths: Vec<usize>,
     pub(super) kind: ValueType,
     /// Its values: numbers in ascending order, others in the order of the plan.
-    pub(super) levels: Vec<Level>,
+    pub levels: Vec<Level>,
     /// The level of each cell.
-    pub(super) of_cell: Vec<usize>,
+    pub of_cell: Vec<usize>,
     /// What the experiment says of its scale.
     is_log: Option<bool>,
 }
 
 /// One of an axis' values.
 #[derive(Clone, PartialEq, Debug)]
-pub(super) struct Level {
+pub struct Level {
     /// The name of the value.
-    pub(super) label: String,
+    pub label: String,
     /// The value as a number, in the base unit of its kind.
     pub(super) number: Option<f64>,
 }
 
 /// An estimate as text.
-pub(super) struct Written {
-    pub(super) mean: String,
-    pub(super) interval: Option<String>,
+pub struct Written {
+    pub mean: String,
+    pub interval: Option<String>,
 }
 
 impl<'a> Design<'a> {
-    pub(super) fn of(outline: &'a Outline, record: &'a SweepRecord, most: usize) -> Self {
+    pub fn of(outline: &'a Outline, record: &'a SweepRecord, most: usize) -> Self {
         let (names, ranking, stated) =
             (Names::of(outline), record.ranking(outline), &record.design);
         let mut axes: Vec<Dimension> = Vec::new();
@@ -177,7 +177,7 @@ impl<'a> Design<'a> {
     }
 
     /// An estimate with the digits that the tables give it.
-    pub(super) fn written(&self, cell: usize, figure: usize) -> Option<Written> {
+    pub fn written(&self, cell: usize, figure: usize) -> Option<Written> {
         let target = self.judged(cell, figure).map(|(slo, _)| slo.target);
         let text = figure_within(self.estimate(cell, figure)?, self.figure(figure).1, target);
         let (mean, interval) = text.split_at(text.find(['±', '(']).unwrap_or(text.len()));
@@ -192,7 +192,7 @@ impl<'a> Design<'a> {
     }
 
     /// Whether a cell meets all objectives. Charts call these SLOs, so a model without any has no verdicts.
-    pub(super) fn verdict(&self, cell: usize) -> Option<Verdict> {
+    pub fn verdict(&self, cell: usize) -> Option<Verdict> {
         self.record.verdict(cell).filter(|_| self.ranking.has_slos)
     }
 

@@ -3,11 +3,11 @@
 
 use super::design::Design;
 use super::words::heading;
-use crate::media::chart::picture::{Body, Cell, Map, Maps, Picture};
-use crate::media::chart::plot::axis::extent;
-use crate::media::chart::plot::{Axis, ValueFormat};
 use crate::sweep::choice::recovered;
-use crate::units::{milliseconds, recovery_time};
+use media::chart::picture::{Body, Cell, Map, Maps, Picture};
+use media::chart::plot::axis::extent;
+use media::chart::plot::{Axis, ValueFormat};
+use media::units::{milliseconds, recovery_time};
 use paint::color::{Rgb, viridis};
 use study::objectives::Verdict;
 

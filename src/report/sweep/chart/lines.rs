@@ -3,11 +3,11 @@
 
 use super::design::Design;
 use super::words::heading;
-use crate::media::chart::paper::Figure;
-use crate::media::chart::picture::{Body, Picture};
-use crate::media::chart::plot::{Color, Curve, CurveKind, Pattern, Plot, Rule};
-use crate::units::joined;
 use itertools::Itertools;
+use media::chart::paper::Figure;
+use media::chart::picture::{Body, Picture};
+use media::chart::plot::{Color, Curve, CurveKind, Pattern, Plot, Rule};
+use media::units::joined;
 use study::Unit;
 
 /// The largest number of lines in a panel.
@@ -115,7 +115,7 @@ fn shown(count: usize) -> Vec<usize> {
 
 /// The number of each label's colour and marker. It comes from the label's letters, so that it is the same in other
 /// sweeps. If labels meet there, those later in the alphabet take the next free ones.
-pub(super) fn looks(labels: &[&str]) -> Vec<usize> {
+pub fn looks(labels: &[&str]) -> Vec<usize> {
     let count = labels.len().max(Color::OWN.len());
     let own = |at: &usize| {
         labels[*at]

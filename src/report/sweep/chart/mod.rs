@@ -2,30 +2,30 @@
 //! panels of both against more. If they are samples: a scatter plot for each axis. If the only axis has values that
 //! are not numbers: a row for each.
 
-mod design;
+pub mod design;
 mod heatmap;
-mod lines;
+pub mod lines;
 mod places;
 mod recovery;
 mod rows;
-mod scatter;
-pub(super) mod words;
+pub mod scatter;
+pub mod words;
 
 use super::effects::EffectTable;
-use crate::media::chart::paper::Figure;
-use crate::media::chart::picture::{Body, Picture};
-use crate::media::chart::{Chart, slide, stem};
-use crate::media::{Error, File};
-use crate::units::{joined, only_if, plural};
-use crate::words::slo::missing;
 use design::Design;
+use media::chart::paper::Figure;
+use media::chart::picture::{Body, Picture};
+use media::chart::{Chart, slide, stem};
+use media::units::{joined, only_if, plural};
+use media::words::slo::missing;
+use media::{Error, File};
 use rayon::prelude::*;
 use study::Unit;
 use study::objectives::Verdict;
 use study::sweep::{Outline, SweepRecord, ValueType};
 
 /// The charts of at most `most` metrics; empty if nothing was varied or measured.
-pub(crate) fn pictures(outline: &Outline, record: &SweepRecord, most: usize) -> Vec<Picture> {
+pub fn pictures(outline: &Outline, record: &SweepRecord, most: usize) -> Vec<Picture> {
     let mut pictures = of_metrics(outline, record, most);
     pictures.extend(
         EffectTable::of(outline, record)
@@ -64,7 +64,7 @@ fn of_metrics(outline: &Outline, record: &SweepRecord, most: usize) -> Vec<Pictu
 }
 
 /// A figure for each of at most `most` metrics, with the name of the metric.
-pub(super) fn figures<'a>(
+pub fn figures<'a>(
     outline: &'a Outline,
     record: &'a SweepRecord,
     most: usize,
@@ -148,7 +148,7 @@ fn picture(
 ///
 /// # Errors
 /// When one cannot be drawn, which is a defect of this crate.
-pub(crate) fn draw(outline: &Outline, record: &SweepRecord) -> Result<Vec<Chart>, Error> {
+pub fn draw(outline: &Outline, record: &SweepRecord) -> Result<Vec<Chart>, Error> {
     let pictures = pictures(outline, record, SLIDES);
     let alarm = alarm(outline, record);
     pictures
@@ -158,7 +158,7 @@ pub(crate) fn draw(outline: &Outline, record: &SweepRecord) -> Result<Vec<Chart>
 }
 
 /// For each of the first metrics of a sweep, `figure-METRIC.svg` for a paper. Further pages of panels have a number.
-pub(crate) fn paper_figures(outline: &Outline, record: &SweepRecord) -> Vec<File> {
+pub fn paper_figures(outline: &Outline, record: &SweepRecord) -> Vec<File> {
     let mut files = Vec::new();
     for (metric, mut figure) in figures(outline, record, SLIDES) {
         if let Some(range) = y_range(record, metric) {
@@ -208,7 +208,7 @@ fn limit(figure: &mut Figure, [low, high]: [f64; 2]) -> usize {
 /// The metrics of a sweep that have slides; pages have room for more.
 const SLIDES: usize = 6;
 
-fn alarm(outline: &Outline, record: &SweepRecord) -> String {
+pub fn alarm(outline: &Outline, record: &SweepRecord) -> String {
     let cells = record.results.len();
     match (0..cells)
         .filter(|cell| record.verdict(*cell) == Some(Verdict::Missed))
@@ -219,6 +219,3 @@ fn alarm(outline: &Outline, record: &SweepRecord) -> String {
         harmed => format!("lasting harm in {harmed} of {cells} cells"),
     }
 }
-
-#[cfg(test)]
-mod tests;

@@ -2,9 +2,9 @@
 
 use super::design::Design;
 use super::heatmap::{NOT_MEASURED, maps};
-use crate::media::chart::picture::{Cell, Picture};
 use crate::sections::recovery::{NEVER, SOMETIMES, shade};
-use crate::units::{NOTHING, recovered_of, significant};
+use media::chart::picture::{Cell, Picture};
+use media::units::{NOTHING, recovered_of, significant};
 use study::sweep::CellResult;
 
 /// `None` if no cell has measured a recovery.

@@ -3,9 +3,9 @@
 
 use super::design::Design;
 use super::words::heading;
-use crate::media::chart::picture::{Body, Column, Interval, Picture};
-use crate::media::chart::plot::Color;
-use crate::units::only_if;
+use media::chart::picture::{Body, Column, Interval, Picture};
+use media::chart::plot::Color;
+use media::units::only_if;
 
 pub(super) fn picture(design: &Design<'_>) -> Picture {
     let axis = &design.axes[0];

@@ -3,10 +3,10 @@
 
 use super::design::{Design, Dimension};
 use super::words::heading;
-use crate::media::chart::paper::Figure;
-use crate::media::chart::picture::{Body, Picture};
-use crate::media::chart::plot::{Color, Curve, CurveKind, Plot};
 use itertools::Itertools;
+use media::chart::paper::Figure;
+use media::chart::picture::{Body, Picture};
+use media::chart::plot::{Color, Curve, CurveKind, Plot};
 
 /// The largest number of axes that are drawn.
 const MAX_AXES: usize = 6;
@@ -98,7 +98,7 @@ fn correlation(design: &Design<'_>, dimension: &Dimension, figure: usize) -> Opt
     spearman(&x, &y)
 }
 
-fn spearman(x: &[f64], y: &[f64]) -> Option<f64> {
+pub fn spearman(x: &[f64], y: &[f64]) -> Option<f64> {
     let (x, y) = (ranks(x), ranks(y));
     let count = x.len() as f64;
     let mean = (count + 1.0) / 2.0;
@@ -111,25 +111,9 @@ fn spearman(x: &[f64], y: &[f64]) -> Option<f64> {
 }
 
 /// The ranks of values, from 1; equal values get the mean of their ranks.
-fn ranks(values: &[f64]) -> Vec<f64> {
+pub fn ranks(values: &[f64]) -> Vec<f64> {
     let sorted = Vec::from_iter(values.iter().copied().sorted_by(f64::total_cmp));
     let first = |value: &f64| sorted.partition_point(|other| other < value) + 1;
     let last = |value: &f64| sorted.partition_point(|other| other <= value);
     Vec::from_iter(values.iter().map(|it| (first(it) + last(it)) as f64 / 2.0))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn ranks_follow_order_and_ties_share() {
-        assert_eq!(ranks(&[10.0, 30.0, 20.0, 20.0]), [1.0, 4.0, 2.5, 2.5]);
-        assert_eq!(spearman(&[1.0, 2.0, 3.0], &[1.0, 10.0, 1e9]), Some(1.0));
-        assert_eq!(spearman(&[1.0, 2.0, 3.0], &[9.0, 4.0, 1.0]), Some(-1.0));
-        assert_eq!(spearman(&[1.0, 2.0], &[5.0, 5.0]), None);
-        // 1 - 6 Σd² / (n (n² - 1)) where nothing is tied: d = 1, 1, 0, 0.
-        let r = spearman(&[1.0, 2.0, 3.0, 4.0], &[2.0, 1.0, 3.0, 4.0]).unwrap();
-        assert!((r - 0.8).abs() < 1e-12);
-    }
 }

@@ -1,7 +1,7 @@
 //! The paths of a model and the names of metrics in words, for the axes of charts.
 
-use crate::words::metric::metric as in_words;
 use itertools::Itertools;
+use media::words::metric::metric as in_words;
 use study::is_of_workload;
 
 /// The sections of a model in which the next key is a name that the user chose.
@@ -26,7 +26,7 @@ const FORMS: [&str; 6] = [
 
 /// Words for each of the paths that a sweep varies: `offered load`, `retry attempts`, `workers of db`. Paths whose words
 /// would be the same stay as they are.
-pub(crate) fn factors(paths: &[&str]) -> Vec<String> {
+pub fn factors(paths: &[&str]) -> Vec<String> {
     let words = |path: &&str| {
         [false, true]
             .into_iter()
@@ -73,7 +73,7 @@ fn factor(path: &str, with_owner: bool) -> String {
 }
 
 /// `p99 latency`, `utilization of db`. A workload is named only if there are `several_workloads`.
-pub(crate) fn metric(name: &str, several_workloads: bool) -> String {
+pub fn metric(name: &str, several_workloads: bool) -> String {
     let segments = Vec::from_iter(name.split('.'));
     match &segments[..] {
         [_, "failed" | "degraded", ..] if is_of_workload(name) => in_words(name, several_workloads),
@@ -122,52 +122,11 @@ fn of(words: String, owner: Option<&str>) -> String {
 }
 
 /// Words as the name of an axis: with a capital, unless they begin with a percentile or a key.
-pub(crate) fn heading(words: &str) -> String {
+pub fn heading(words: &str) -> String {
     match words.split(' ').next() {
         Some(first) if first.contains('_') || first.starts_with('p') && is_statistic(first) => {
             words.to_owned()
         }
-        _ => crate::words::capital(words),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn paths_become_words_that_stay_distinct() {
-        let paths = [
-            ("workloads.users.arrivals.poisson.rate", "offered load"),
-            ("policies.p.retry.attempts", "retry attempts"),
-            ("services.db.workers", "workers of db"),
-            ("services.db.shutdown.pre_stop", "pre_stop of db"),
-            (
-                "services.db.endpoints.get.0.compute.exponential.mean",
-                "mean compute of db.get",
-            ),
-            ("policies.a.timeout", "timeout of a"),
-            ("policies.b.timeout", "timeout of b"),
-            ("faults.0.for", "faults.0.for"),
-            ("faults.1.for", "faults.1.for"),
-        ];
-        assert_eq!(factors(&paths.map(|pair| pair.0)), paths.map(|pair| pair.1));
-        assert_eq!(heading("pre_stop of db"), "pre_stop of db");
-    }
-
-    #[test]
-    fn metrics_become_words() {
-        for (name, several_workloads, expected) in [
-            ("users.latency.p99_9", false, "p99.9 latency"),
-            ("users.availability", true, "Availability of users"),
-            ("queues.mail.delay.p99", false, "p99 delay of mail"),
-            (
-                "calls.web->db.get.amplification",
-                false,
-                "Amplification of web → db.get",
-            ),
-        ] {
-            assert_eq!(heading(&metric(name, several_workloads)), expected);
-        }
+        _ => media::words::capital(words),
     }
 }

@@ -1,4 +1,4 @@
-use crate::{file, traces};
+use crate::traces::{file, traces};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,4 +1,4 @@
-use crate::{file, traces};
+use crate::traces::{file, traces};
 use opentelemetry_proto::tonic::collector::trace::v1::ExportTraceServiceRequest;
 use opentelemetry_proto::tonic::common::v1::{KeyValue, any_value::Value};
 use opentelemetry_proto::tonic::trace::v1::{Span, span::SpanKind, status::StatusCode};
@@ -151,6 +151,6 @@ fn attributes_have_the_names_that_are_agreed_on() {
 #[test]
 fn the_same_requests_give_the_same_bytes() {
     assert_eq!(file("traces.otlp.json"), file("traces.otlp.json"));
-    let again = crate::of(&crate::read(crate::MODEL), 5, 10);
+    let again = crate::traces::of(&crate::traces::read(crate::traces::MODEL), 5, 10);
     assert_eq!(&again, traces());
 }

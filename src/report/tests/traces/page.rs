@@ -1,4 +1,4 @@
-use crate::{of, read, traces};
+use crate::traces::{of, read, traces};
 use stormglass_report::{Style, trace_page};
 use unicode_width::UnicodeWidthStr;
 

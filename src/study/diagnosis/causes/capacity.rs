@@ -4,12 +4,12 @@ use super::case::Case;
 use super::instances::failing_probes;
 use super::rows;
 use super::rule::{Clause, Rule};
-use crate::diagnosis::content::explanation::RootKind as K;
-use crate::diagnosis::evidence::events::measured;
-use crate::diagnosis::evidence::view::View;
-use crate::diagnosis::evidence::witness::Witness;
-use crate::record::mechanism::Mechanism as M;
-use crate::record::{CauseKind, DueKind, Feature};
+use crate::content::explanation::RootKind as K;
+use crate::evidence::events::measured;
+use crate::evidence::view::View;
+use crate::evidence::witness::Witness;
+use record::mechanism::Mechanism as M;
+use record::{CauseKind, DueKind, Feature};
 
 /// A saturated service that is offered less than this share of its capacity does not lack capacity.
 const LOW_LOAD: f64 = 0.5;

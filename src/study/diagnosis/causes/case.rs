@@ -1,10 +1,10 @@
 //! The evidence for one root cause of an incident, and the questions that several rules ask of it.
 
-use crate::diagnosis::content::diagnosis::Reason;
-use crate::diagnosis::evidence::view::View;
-use crate::diagnosis::evidence::witness::{Witness, leading, ranked};
-use crate::record::mechanism::Mechanism;
-use crate::record::{Cause, CauseKind, edge};
+use crate::content::diagnosis::Reason;
+use crate::evidence::view::View;
+use crate::evidence::witness::{Witness, leading, ranked};
+use record::mechanism::Mechanism;
+use record::{Cause, CauseKind, edge};
 
 /// A statement about the evidence is made without its share if it holds for this much, so that no other one holds for more.
 pub(super) const MIN_SHARE_OF_EVIDENCE: f64 = 0.5;

@@ -3,12 +3,12 @@
 use super::case::Case;
 use super::rows;
 use super::rule::Rule;
-use crate::diagnosis::content::explanation::RootKind as K;
-use crate::diagnosis::evidence::events::leaderless;
-use crate::diagnosis::evidence::view::View;
-use crate::diagnosis::units::ended;
-use crate::record::mechanism::Mechanism as M;
-use crate::record::{CauseKind, Feature, edge};
+use crate::content::explanation::RootKind as K;
+use crate::evidence::events::leaderless;
+use crate::evidence::view::View;
+use crate::units::ended;
+use record::mechanism::Mechanism as M;
+use record::{CauseKind, Feature, edge};
 
 /// A failover is named beside another cause if it takes this share of its time.
 const MIN_LEADERLESS: f64 = 0.25;

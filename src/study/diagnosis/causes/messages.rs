@@ -4,10 +4,10 @@ use super::case::Case;
 use super::instances::scale_down;
 use super::rows;
 use super::rule::Rule;
-use crate::diagnosis::content::explanation::RootKind as K;
-use crate::diagnosis::evidence::backlog;
-use crate::record::edge;
-use crate::record::mechanism::Mechanism as M;
+use crate::content::explanation::RootKind as K;
+use crate::evidence::backlog;
+use record::edge;
+use record::mechanism::Mechanism as M;
 
 pub(super) const RULES: &[Rule] = &[
     Rule::new(

@@ -18,14 +18,14 @@ pub(super) mod worse;
 use super::content::diagnosis::{Factor, Reason, sentence};
 use super::evidence::view::View;
 use super::evidence::witness::{FIGURES_MARGIN, Harm, Witness, core_windows, leading, ranked};
-use crate::record::mechanism::Mechanism as M;
-use crate::record::{Cause, CauseKind, DueKind, RunRecord, edge};
 use case::{Case, MIN_SHARE_OF_EVIDENCE};
 pub(super) use instances::{failing_start, restarted_by};
 use itertools::chain;
+use record::mechanism::Mechanism as M;
+use record::{Cause, CauseKind, DueKind, RunRecord, edge};
 use rule::{Clause, Rule, filled};
 
-const RULES: [&[Rule]; 6] = [
+pub const RULES: [&[Rule]; 6] = [
     capacity::RULES,
     pools::RULES,
     instances::RULES,
@@ -246,24 +246,4 @@ fn assumed(record: &RunRecord, Reason { mechanism, at }: &Reason) -> Vec<String>
         .filter(|path| places.iter().any(|place| is_within(path, place)))
         .cloned()
         .collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn each_mechanism_has_one_rule() {
-        let schema = serde_json::to_value(schemars::schema_for!(M)).unwrap();
-        let names = schema["oneOf"]
-            .as_array()
-            .unwrap()
-            .iter()
-            .map(|one| one["const"].as_str().unwrap());
-        let mut all = Vec::from_iter(names.map(|name| M::of_word(name).unwrap()));
-        let mut ruled = Vec::from_iter(RULES.into_iter().flatten().map(|rule| rule.mechanism));
-        all.sort();
-        ruled.sort();
-        assert_eq!(ruled, all);
-    }
 }

@@ -3,11 +3,11 @@
 use super::case::Case;
 use super::rows;
 use super::rule::Rule;
-use crate::diagnosis::content::explanation::RootKind as K;
-use crate::diagnosis::evidence::view::View;
-use crate::record::mechanism::Mechanism as M;
-use crate::record::{CauseKind, edge};
+use crate::content::explanation::RootKind as K;
+use crate::evidence::view::View;
 use itertools::Itertools;
+use record::mechanism::Mechanism as M;
+use record::{CauseKind, edge};
 
 /// The keys with which a breaker counts calls that have not failed.
 const COUNTED_AS_FAILED: [(&str, &str); 2] = [

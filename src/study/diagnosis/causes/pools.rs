@@ -3,12 +3,12 @@
 use super::case::Case;
 use super::rows;
 use super::rule::Rule;
-use crate::diagnosis::content::explanation::RootKind as K;
-use crate::diagnosis::evidence::witness::mechanisms;
-use crate::record::mechanism::Mechanism as M;
-use crate::record::mechanism::Role;
-use crate::record::{CauseKind, edge};
+use crate::content::explanation::RootKind as K;
+use crate::evidence::witness::mechanisms;
 use itertools::Itertools;
+use record::mechanism::Mechanism as M;
+use record::mechanism::Role;
+use record::{CauseKind, edge};
 use std::collections::BTreeSet;
 
 const POOL_KEYS: &[&str] = &["pools", "workers"];

@@ -1,13 +1,13 @@
 //! The columns that show a mechanism, and the component that has them.
 
-use crate::diagnosis::content::diagnosis::Reason;
-use crate::diagnosis::evidence::view::View;
-use crate::diagnosis::figure::Gauge;
-use crate::record::columns::Column::{self, *};
-use crate::record::columns::Scope::{self, *};
-use crate::record::columns::column;
-use crate::record::mechanism::Mechanism;
-use crate::record::{Feature, edge};
+use crate::content::diagnosis::Reason;
+use crate::evidence::view::View;
+use crate::figure::Gauge;
+use record::columns::Column::{self, *};
+use record::columns::Scope::{self, *};
+use record::columns::column;
+use record::mechanism::Mechanism;
+use record::{Feature, edge};
 
 pub(super) type Rows = &'static [(Scope, Column)];
 

@@ -2,17 +2,17 @@
 
 use super::case::Case;
 use super::rows::Rows;
-use crate::diagnosis::content::explanation::RootKind;
-use crate::record::edge;
-use crate::record::mechanism::Mechanism;
+use crate::content::explanation::RootKind;
+use record::edge;
+use record::mechanism::Mechanism;
 
 /// A clause without a measured figure; `None` if the evidence does not show what it says.
 pub(super) type Clause = fn(&Case<'_>) -> Option<String>;
 
 /// In its texts, `{at}` is the place. Of a call, `{caller}`, `{target}` and `{service}` are the parts.
 #[derive(Clone, Copy)]
-pub(crate) struct Rule {
-    pub(super) mechanism: Mechanism,
+pub struct Rule {
+    pub mechanism: Mechanism,
     /// Under which kind of root an explanation counts it.
     pub(crate) kind: RootKind,
     /// What it does at its place.

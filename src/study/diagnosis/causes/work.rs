@@ -4,9 +4,9 @@ use super::case::Case;
 use super::instances::deposed_leader;
 use super::rows;
 use super::rule::{Rule, filled};
-use crate::diagnosis::content::explanation::RootKind as K;
-use crate::record::mechanism::Mechanism as M;
-use crate::record::{Cause, CauseKind, edge};
+use crate::content::explanation::RootKind as K;
+use record::mechanism::Mechanism as M;
+use record::{Cause, CauseKind, edge};
 
 const STEP_KEYS: &[&str] = &["endpoints"];
 const TOO_SLOW: &str = "{service} responds too slowly";

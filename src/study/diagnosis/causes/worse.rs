@@ -3,16 +3,16 @@
 use super::case::{MIN_SHARE_OF_EVIDENCE, is_sole_endpoint, runners_of};
 use super::policies::plugin;
 use super::{clause, factor};
-use crate::diagnosis::content::diagnosis::{Factor, Reason, Symptom};
-use crate::diagnosis::evidence::periods::MIN_RISE;
-use crate::diagnosis::evidence::view::View;
-use crate::diagnosis::evidence::witness::{
+use crate::content::diagnosis::{Factor, Reason, Symptom};
+use crate::evidence::periods::MIN_RISE;
+use crate::evidence::view::View;
+use crate::evidence::witness::{
     FIGURES_MARGIN, MIN_LOAD_FACTOR, Witness, core_windows, leading, mechanisms, ranked,
 };
-use crate::measure::exhausted::SATURATED;
-use crate::record::mechanism::{Mechanism as M, Role};
-use crate::record::{CauseKind, DueKind, Feature, RunRecord, edge};
 use itertools::Itertools;
+use measure::exhausted::SATURATED;
+use record::mechanism::{Mechanism as M, Role};
+use record::{CauseKind, DueKind, Feature, RunRecord, edge};
 
 /// A mechanism made an incident worse if it lies on the way of this share of the root cause's evidence.
 const MIN_WORSE_SHARE: f64 = 0.2;

@@ -1,10 +1,10 @@
 //! The changes that were tried against what an explanation shows.
 
 use super::fix_table::{FixRow, FixTable};
-use crate::measure::objectives::{Objective, Verdict};
-use crate::record::Estimate;
-use crate::record::advice::{Fix, Settings};
-use crate::record::keywords::keywords;
+use measure::objectives::{Objective, Verdict};
+use record::Estimate;
+use record::advice::{Fix, Settings};
+use record::keywords;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

@@ -1,11 +1,11 @@
 //! The content of a diagnosis: incidents with their triggers and root causes, and where slow requests spent their time.
 
-use crate::diagnosis::figure::{Figure, Gauge};
-use crate::record::ObjectiveRecord;
-use crate::record::keywords::keywords;
-use crate::record::limits::Origin;
-use crate::record::mechanism::Mechanism;
-use crate::record::profile::Population;
+use crate::figure::{Figure, Gauge};
+use record::ObjectiveRecord;
+use record::keywords;
+use record::limits::Origin;
+use record::mechanism::Mechanism;
+use record::profile::Population;
 use schemars::JsonSchema;
 use serde::Serialize;
 use std::collections::BTreeMap;
@@ -154,7 +154,7 @@ pub struct Incident {
 
 impl Incident {
     /// Whether requests have its symptom all the time, also before any trigger.
-    pub(crate) fn is_background(&self) -> bool {
+    pub fn is_background(&self) -> bool {
         self.span_s.is_none()
             && matches!(
                 self.symptom,
@@ -264,17 +264,17 @@ pub struct Factor {
     pub words: String,
     /// The clauses of that sentence, the main one first.
     #[serde(skip)]
-    pub(crate) clauses: Vec<String>,
+    pub clauses: Vec<String>,
     /// The series that show it, the most telling first.
     #[serde(skip)]
-    pub(crate) gauges: Vec<Gauge>,
+    pub gauges: Vec<Gauge>,
     /// Whether it only goes with the incident, so that no text shows it.
     #[serde(skip)]
     pub is_minor: bool,
 }
 
 impl Factor {
-    pub(crate) fn tell(&mut self, clauses: Vec<String>) {
+    pub fn tell(&mut self, clauses: Vec<String>) {
         (self.words, self.clauses) = (sentence(&clauses), clauses);
     }
 }
@@ -300,7 +300,7 @@ pub struct Reason {
 }
 
 impl Reason {
-    pub(crate) fn new(mechanism: Mechanism, at: &str) -> Self {
+    pub fn new(mechanism: Mechanism, at: &str) -> Self {
         let at = at.to_owned();
         Self { mechanism, at }
     }
@@ -351,7 +351,7 @@ pub struct Recovered {
 
 impl Recovered {
     /// By workload and `queues.NAME`, where a run can tell.
-    pub fn all(record: &crate::record::RunRecord) -> BTreeMap<String, Self> {
+    pub fn all(record: &record::RunRecord) -> BTreeMap<String, Self> {
         let queues = record
             .queues
             .iter()

@@ -1,7 +1,7 @@
 //! The content of an explanation: bursts of failures, their roots, and the path from a root to the user.
 
 use super::cure::{Cure, CureSearch};
-use crate::record::{Cause, Keyword};
+use record::{Cause, Keyword};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

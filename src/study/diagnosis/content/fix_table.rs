@@ -1,11 +1,11 @@
 //! The SLOs and the lost work without and with each fix, as the model is written and under harder conditions.
 
-use crate::measure::objectives::{ObjectiveVerdict, Verdict};
-use crate::record::Estimate;
-use crate::record::advice::Unsaved;
-use crate::record::consequences::Consequences;
-use crate::record::keywords::keywords;
-use crate::record::ranking::{Lead, RankInput};
+use measure::objectives::{ObjectiveVerdict, Verdict};
+use record::Estimate;
+use record::advice::Unsaved;
+use record::consequences::Consequences;
+use record::keywords;
+use record::ranking::{Lead, RankInput};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -24,7 +24,7 @@ keywords! {
 
 impl Stress {
     /// The size of the triggers and the load, as multiples of the model's own.
-    pub(crate) fn factors(self) -> (f64, f64) {
+    pub fn factors(self) -> (f64, f64) {
         match self {
             Self::AsWritten => (1.0, 1.0),
             Self::HarderTriggers => (2.0, 1.0),
@@ -33,7 +33,7 @@ impl Stress {
     }
 
     /// Its scenario in `today.yaml`.
-    pub(crate) fn scenario(self) -> &'static str {
+    pub fn scenario(self) -> &'static str {
         match self {
             Self::AsWritten => "as written",
             Self::HarderTriggers => "trigger x2",
@@ -42,7 +42,7 @@ impl Stress {
     }
 
     /// What follows "if" in a sentence.
-    pub(crate) fn clause(self) -> &'static str {
+    pub fn clause(self) -> &'static str {
         match self {
             Self::AsWritten => "the incident is as written",
             Self::HarderTriggers => "the fault is twice as long and twice as strong",
@@ -145,7 +145,7 @@ pub struct FixTable {
     /// Only with `--verbose`, and only for a trigger that has a size.
     pub border: Option<Border>,
     #[serde(skip)]
-    pub(crate) experiment: Unsaved<Option<String>>,
+    pub experiment: Unsaved<Option<String>>,
 }
 
 impl FixTable {

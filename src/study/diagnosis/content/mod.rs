@@ -1,6 +1,6 @@
 //! The plain data of a diagnosis, of an explanation, and of their fixes.
 
 pub(super) mod cure;
-pub(crate) mod diagnosis;
+pub mod diagnosis;
 pub(super) mod explanation;
-pub(crate) mod fix_table;
+pub mod fix_table;

@@ -1,10 +1,10 @@
 //! How a message queue falls behind.
 
-use crate::diagnosis::units::count;
-use crate::measure::figures::busiest::is_hot_partition;
-use crate::measure::key::{Figure, MetricKey};
-use crate::record::replication::of_maximum;
-use crate::record::{ObjectiveRecord, RunRecord};
+use crate::units::count;
+use measure::figures::busiest::is_hot_partition;
+use measure::key::{Figure, MetricKey};
+use record::replication::of_maximum;
+use record::{ObjectiveRecord, RunRecord};
 
 /// A smaller backlog is part of normal operation.
 const MIN_BACKLOG: f64 = 20.0;

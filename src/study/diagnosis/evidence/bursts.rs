@@ -18,9 +18,9 @@
 use super::events::{Event, event_starts, measured};
 use super::view::{MAX_QUIET_WINDOWS, View};
 use super::witness::{mechanisms, ranked};
-use crate::record::mechanism::{Mechanism, Role};
-use crate::record::{Cause, CauseCount, CauseKind, RunRecord, UNANSWERED};
 use itertools::Itertools;
+use record::mechanism::{Mechanism, Role};
+use record::{Cause, CauseCount, CauseKind, RunRecord, UNANSWERED};
 use std::collections::BTreeMap;
 use std::ops::Range;
 
@@ -178,7 +178,7 @@ pub(crate) fn has_slo(record: &RunRecord, workload: &str) -> bool {
 }
 
 /// The failures of which incidents are made.
-pub(crate) fn unintended(record: &RunRecord) -> impl Iterator<Item = &CauseCount> {
+pub fn unintended(record: &RunRecord) -> impl Iterator<Item = &CauseCount> {
     (record.causes.counts.iter()).filter(|row| !is_intended(record, row))
 }
 
@@ -429,22 +429,22 @@ fn is_steady(own: &[u64], failed: &[u64], ended: &[u64]) -> bool {
 }
 
 /// Whether so many of the requests that ended are clearly more than the share `most`.
-pub(crate) fn is_burst(failed: u64, ended: u64, most: f64) -> bool {
+pub fn is_burst(failed: u64, ended: u64, most: f64) -> bool {
     let expected = ended as f64 * most;
     failed as f64 > expected + CLEAR * expected.sqrt()
 }
 
-fn lower_quartile(mut shares: Vec<f64>) -> f64 {
+pub fn lower_quartile(mut shares: Vec<f64>) -> f64 {
     shares.sort_by(f64::total_cmp);
     shares.get(shares.len() / 4).copied().unwrap_or(0.0)
 }
 
 /// The share above which a window stands out from quiet ones.
-pub(super) fn threshold(quiet: f64) -> f64 {
+pub fn threshold(quiet: f64) -> f64 {
     (3.0 * quiet).clamp(0.01, 0.05)
 }
 
-pub(super) fn join(in_burst: &[bool]) -> Vec<Range<usize>> {
+pub fn join(in_burst: &[bool]) -> Vec<Range<usize>> {
     let mut bursts: Vec<Range<usize>> = Vec::new();
     for w in in_burst.iter().positions(|is_in_burst| *is_in_burst) {
         match bursts.last_mut() {
@@ -453,32 +453,4 @@ pub(super) fn join(in_burst: &[bool]) -> Vec<Range<usize>> {
         }
     }
     bursts
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn five_percent_are_a_burst_and_one_is_not() {
-        assert_eq!(threshold(lower_quartile(vec![0.0; 8])), 0.01);
-        assert_eq!(threshold(lower_quartile(vec![0.3; 8])), 0.05);
-        assert_eq!(threshold(lower_quartile(vec![0.01, 0.01, 0.01, 0.5])), 0.03);
-        assert_eq!(threshold(lower_quartile(Vec::new())), 0.01);
-    }
-
-    #[test]
-    fn few_failures_of_few_requests_are_chance() {
-        // One in a hundred is expected, and four are not clearly more.
-        assert!(!is_burst(4, 100, 0.01) && is_burst(5, 100, 0.01));
-        assert!(!is_burst(130, 10_000, 0.01) && is_burst(131, 10_000, 0.01));
-        assert!(!is_burst(0, 0, 0.01));
-    }
-
-    #[test]
-    fn short_pauses_do_not_split_a_burst() {
-        let windows = |text: &str| text.chars().map(|c| c == '#').collect::<Vec<_>>();
-        assert_eq!(join(&windows(".##...#....#")), [1..7, 11..12]);
-        assert_eq!(join(&windows("....")), []);
-    }
 }

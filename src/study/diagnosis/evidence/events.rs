@@ -3,9 +3,9 @@
 //! Chains and spans are stored with the label of their event, which several events may share. This is the only reader of those
 //! labels; the rest of the diagnosis knows an event by its id.
 
-use crate::record::limits::WrittenEvent;
-use crate::record::{Cause, Entry, FaultSpan, RunRecord};
 use itertools::Itertools;
+use record::limits::WrittenEvent;
+use record::{Cause, Entry, FaultSpan, RunRecord};
 use std::cmp::Ordering;
 use std::ops::Range;
 

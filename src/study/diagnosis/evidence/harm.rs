@@ -2,11 +2,11 @@
 
 use super::bursts::is_burst;
 use super::view::View;
-use crate::diagnosis::content::diagnosis::Symptom;
-use crate::diagnosis::figure::Gauge;
-use crate::measure::figures::times::Statistic;
-use crate::measure::key::{Figure, MetricKey};
-use crate::record::columns::{Column, Scope, column};
+use crate::content::diagnosis::Symptom;
+use crate::figure::Gauge;
+use measure::figures::times::Statistic;
+use measure::key::{Figure, MetricKey};
+use record::columns::{Column, Scope, column};
 
 /// Numbers of requests.
 #[derive(Clone, Copy, Default)]

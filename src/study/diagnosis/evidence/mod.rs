@@ -1,9 +1,9 @@
 //! What the record of a run shows, before anything is weighed or worded.
 
 pub(super) mod backlog;
-pub(super) mod bursts;
+pub mod bursts;
 pub(super) mod events;
 pub(super) mod harm;
 pub(super) mod periods;
-pub(super) mod view;
+pub mod view;
 pub(super) mod witness;

@@ -2,8 +2,8 @@
 
 use super::bursts::{MIN_REQUESTS, is_burst, join, threshold};
 use super::events::{event_ends, event_starts, measured, window_at};
-use crate::record::RunRecord;
 use itertools::{Itertools, chain};
+use record::RunRecord;
 use std::ops::Range;
 
 /// So many times the usual share is a rise, however large that share is.

@@ -1,18 +1,19 @@
 //! The state of services and calls in some windows of a run.
 
 use super::events::{Event, EventKind, leaderless, window_at};
-use crate::diagnosis::figure::{Figure, Gauge};
-use crate::measure::exhausted::SATURATED;
-use crate::measure::figures::busiest::stands_out;
-use crate::record::columns::{Column, Scope};
-use crate::record::limits::Limit;
-use crate::record::profile::{Fate, ProfileRow};
-use crate::record::settings::utilized_resource;
-use crate::record::{
+use crate::figure::{Figure, Gauge};
+use crate::settings::written::named_limits;
+use itertools::Itertools;
+use measure::exhausted::SATURATED;
+use measure::figures::busiest::stands_out;
+use record::columns::{Column, Scope};
+use record::limits::Limit;
+use record::profile::{Fate, ProfileRow};
+use record::settings::utilized_resource;
+use record::{
     CallSettings, Cause, FaultSpan, Feature, NodeKind, RunRecord, ServiceSeries, ServiceSettings,
     Topology, edge,
 };
-use itertools::Itertools;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
@@ -41,9 +42,9 @@ pub(crate) fn mean(values: &[f64], windows: Range<usize>) -> Option<f64> {
 
 /// A record, and the windows of it that are looked at.
 #[derive(Clone)]
-pub(crate) struct View<'a> {
-    pub(crate) record: &'a RunRecord,
-    pub(crate) windows: Range<usize>,
+pub struct View<'a> {
+    pub record: &'a RunRecord,
+    pub windows: Range<usize>,
 }
 
 impl<'a> View<'a> {
@@ -65,7 +66,7 @@ impl<'a> View<'a> {
     }
 
     /// The time before the trouble of these windows began to build up: the first half of it, and before any event.
-    pub(crate) fn before(&self) -> Self {
+    pub fn before(&self) -> Self {
         let starts = self
             .record
             .causes
@@ -405,7 +406,7 @@ impl<'a> View<'a> {
     /// Whether nothing limits the time for which a service waits for a call.
     pub(crate) fn lacks_timeout(&self, call: &str) -> bool {
         let mut layers = self.call(call).into_iter().flat_map(|call| &call.layers);
-        !self.record.limits().is_empty()
+        !named_limits(self.record).is_empty()
             && layers.all(|layer| layer != "timeout" && layer != "deadline")
             && self.amount("step.timeout", call).is_none()
     }
@@ -425,8 +426,7 @@ impl<'a> View<'a> {
 
     /// The values of a key at a place.
     pub(crate) fn settings(&self, id: &str, place: &str) -> impl Iterator<Item = &'a Limit> {
-        self.record
-            .limits()
+        named_limits(self.record)
             .iter()
             .filter(move |limit| limit.id == id && limit.places.iter().any(|own| own == place))
     }

@@ -2,11 +2,11 @@
 
 use super::events::Event;
 use super::view::View;
-use crate::diagnosis::content::diagnosis::Reason;
-use crate::record::mechanism::{Mechanism, Role};
-use crate::record::profile::{Fate, Profile};
-use crate::record::{Cause, CauseCount, CauseKind, DueKind, Feature, RunRecord, edge};
+use crate::content::diagnosis::Reason;
 use itertools::Itertools;
+use record::mechanism::{Mechanism, Role};
+use record::profile::{Fate, Profile};
+use record::{Cause, CauseCount, CauseKind, DueKind, Feature, RunRecord, edge};
 use std::collections::BTreeMap;
 use std::ops::Range;
 

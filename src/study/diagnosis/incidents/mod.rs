@@ -5,7 +5,7 @@
 
 mod outcomes;
 mod tails;
-pub(crate) mod triggers;
+pub mod triggers;
 mod weighing;
 
 use super::content::diagnosis::{Diagnosis, Incident, Reason, Recovered, Symptom};
@@ -13,16 +13,16 @@ use super::evidence::bursts::{self, MIN_SHARE_OF_BURST, MIN_STEADY_SHARE};
 use super::evidence::view::{MAX_QUIET_WINDOWS, View};
 use super::evidence::witness::{self, Harm, Witness, core_windows, ranked};
 use super::evidence::{backlog, periods};
-use crate::record::mechanism::{Mechanism, Role};
-use crate::record::profile::{Fate, Profile, queue_of};
-use crate::record::unit::Unit;
-use crate::record::{CauseCount, RunRecord};
 use outcomes::misses;
+use record::mechanism::{Mechanism, Role};
+use record::profile::{Fate, Profile, queue_of};
+use record::unit::Unit;
+use record::{CauseCount, RunRecord};
 use std::collections::BTreeMap;
 use std::ops::Range;
 use triggers::{SPAN_MARGIN, preceding};
 use weighing::of_witnesses;
-pub(crate) use weighing::root_causes;
+pub use weighing::root_causes;
 
 /// With fewer samples of slow requests, their largest wait may be chance.
 const MIN_SAMPLES: u64 = 5;

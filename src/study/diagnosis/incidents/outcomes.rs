@@ -2,14 +2,14 @@
 //! of causes, so their root causes come from the counters of the run.
 
 use super::triggers::trigger;
-use crate::diagnosis::causes::{clause, factor};
-use crate::diagnosis::content::diagnosis::{Factor, Incident, Reason, Symptom};
-use crate::diagnosis::evidence::events::{Event, window_at};
-use crate::diagnosis::evidence::view::View;
-use crate::diagnosis::units::ended;
-use crate::record::mechanism::Mechanism as M;
-use crate::record::{Entry, RunRecord, edge};
+use crate::causes::{clause, factor};
+use crate::content::diagnosis::{Factor, Incident, Reason, Symptom};
+use crate::evidence::events::{Event, window_at};
+use crate::evidence::view::View;
+use crate::units::ended;
 use itertools::Itertools;
+use record::mechanism::Mechanism as M;
+use record::{Entry, RunRecord, edge};
 use std::cmp::Reverse;
 
 /// One way in which the harm of an incident came about.

@@ -1,11 +1,11 @@
 //! Where the slow requests of a workload or a queue spend their time, against the others.
 
-use crate::diagnosis::causes;
-use crate::diagnosis::content::diagnosis::{Reason, Tail, TailPart};
-use crate::diagnosis::evidence::witness::Witness;
-use crate::record::mechanism::Mechanism;
-use crate::record::profile::Profile;
+use crate::causes;
+use crate::content::diagnosis::{Reason, Tail, TailPart};
+use crate::evidence::witness::Witness;
 use itertools::Itertools;
+use record::mechanism::Mechanism;
+use record::profile::Profile;
 use std::collections::BTreeMap;
 
 const SLOWED_WORK: [Mechanism; 6] = [

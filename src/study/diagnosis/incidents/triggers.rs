@@ -1,11 +1,11 @@
 //! The events that may have started an incident.
 
-use crate::diagnosis::content::diagnosis::Trigger;
-use crate::diagnosis::evidence::events::{Event, EventKind};
-use crate::diagnosis::evidence::view::{MAX_QUIET_WINDOWS, View};
-use crate::diagnosis::evidence::witness::{Witness, core_windows, ranked};
-use crate::record::RunRecord;
+use crate::content::diagnosis::Trigger;
+use crate::evidence::events::{Event, EventKind};
+use crate::evidence::view::{MAX_QUIET_WINDOWS, View};
+use crate::evidence::witness::{Witness, core_windows, ranked};
 use itertools::Itertools;
+use record::RunRecord;
 
 /// An event is a likely trigger if this share of the evidence names it.
 const MIN_EVENT_SHARE: f64 = 0.05;
@@ -61,12 +61,7 @@ pub(crate) fn trigger(record: &RunRecord, event: Event<'_>) -> Trigger {
 }
 
 /// The event or the setting at a path, which a rerun has left out, as it is at some time.
-pub(crate) fn left_out(
-    record: &RunRecord,
-    label: &str,
-    path: Option<&str>,
-    time_s: f64,
-) -> Trigger {
+pub fn left_out(record: &RunRecord, label: &str, path: Option<&str>, time_s: f64) -> Trigger {
     let setting = Event {
         id: path,
         kind: EventKind::Other,

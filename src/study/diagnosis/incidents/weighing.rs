@@ -1,13 +1,13 @@
 //! Weighs the evidence of an incident against what is usual, and names its root causes.
 
 use super::triggers::likely_triggers;
-use crate::diagnosis::causes::{self, worse};
-use crate::diagnosis::content::diagnosis::{Factor, Incident, Reason, Symptom};
-use crate::diagnosis::evidence::witness::{self, Witness, leading, ranked};
-use crate::record::mechanism::Role;
-use crate::record::profile::{Fate, queue_of};
-use crate::record::{RunRecord, edge};
+use crate::causes::{self, worse};
+use crate::content::diagnosis::{Factor, Incident, Reason, Symptom};
+use crate::evidence::witness::{self, Witness, leading, ranked};
 use itertools::Itertools;
+use record::mechanism::Role;
+use record::profile::{Fate, queue_of};
+use record::{RunRecord, edge};
 
 /// A mechanism stands out from this share on, and further ones are named from the second.
 const MIN_SHARE_OF_FIRST: f64 = 0.25;
@@ -15,7 +15,7 @@ const MIN_SHARE_OF_FURTHER: f64 = 0.15;
 const MAX_ROOT_CAUSES: usize = 3;
 
 /// The root causes of the failures of a workload or a queue, and those of its slow requests; the strongest first.
-pub(crate) fn root_causes(record: &RunRecord, subject: &str) -> [Vec<Factor>; 2] {
+pub fn root_causes(record: &RunRecord, subject: &str) -> [Vec<Factor>; 2] {
     let rows = record.causes.counts.iter().chain(&record.causes.degraded);
     let rows = Vec::from_iter(rows.filter(|row| row.workload == subject));
     let times = |fate| {

@@ -1,15 +1,15 @@
 //! What each event of a model does, in a sentence, and where it is written.
 
-use crate::diagnosis::units::{count, duration, figure, share};
-use crate::measure::causes::event_label;
-use crate::record::limits::{WrittenEvent, short_location};
+use crate::units::{count, duration, figure, share};
 use itertools::Itertools;
+use measure::causes::event_label;
 use model::{
     CrashMode, Distribution, Event, EventId, FaultKind, Model, Place, Source, Sources, timeline,
 };
+use record::limits::{WrittenEvent, short_location};
 
 /// The events of a model. A load that only changes in the warm-up is the usual one, and no event.
-pub(crate) fn events(model: &Model, warmup_s: f64) -> impl Iterator<Item = Event> {
+pub fn events(model: &Model, warmup_s: f64) -> impl Iterator<Item = Event> {
     timeline(model).into_iter().filter(move |event| {
         let EventId::RateChange(workload) = event.id else {
             return true;
@@ -37,7 +37,7 @@ pub(super) fn written_events(model: &Model, sources: &Sources, warmup_s: f64) ->
     events.collect()
 }
 
-pub(crate) fn words(model: &Model, event: &Event) -> String {
+pub fn words(model: &Model, event: &Event) -> String {
     match event.id {
         EventId::Fault(number) => {
             let length = match (event.start, event.end) {

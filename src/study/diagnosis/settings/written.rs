@@ -1,17 +1,17 @@
 //! Finds the settings in the text of a model, with those that it leaves to defaults and presets.
 
 use super::events::written_events;
-use crate::record::limits::{Limit, Limits};
-use crate::record::{RunRecord, edge};
 use itertools::{Itertools, chain};
 use model::{
     Key, Model, Role, call_sites, effective_value, forms_in_schema, keys_within, parse_quantity,
 };
+use record::limits::{Limit, Limits};
+use record::{RunRecord, edge};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The limits of the parts of a model that the chains of its run name; a large model has far more.
-pub(crate) fn written_limits(model: &Model, record: &RunRecord) -> Limits {
+pub fn written_limits(model: &Model, record: &RunRecord) -> Limits {
     let is_uneventful = record.causes.chains.is_empty()
         && record.causes.events.is_empty()
         && record.queues.is_empty()
@@ -71,22 +71,20 @@ pub(crate) fn written_limits(model: &Model, record: &RunRecord) -> Limits {
     }
 }
 
-impl RunRecord {
-    /// The limits and timers of the parts of the model that the run names.
-    pub(crate) fn limits(&self) -> &[Limit] {
-        let Limits { written, found, .. } = &*self.clues.limits;
-        found.get_or_init(|| {
-            let Some(owners) = written else {
-                return Vec::new();
-            };
-            let mut found = Vec::new();
-            for (path, places, value) in owners {
-                let keys = value.iter().flat_map(|value| keys_within(path, value));
-                found.extend(keys.filter_map(|key| limit(places, &key)));
-            }
-            found
-        })
-    }
+/// The limits and timers of the parts of the model that the run names.
+pub fn named_limits(record: &RunRecord) -> &[Limit] {
+    let Limits { written, found, .. } = &*record.clues.limits;
+    found.get_or_init(|| {
+        let Some(owners) = written else {
+            return Vec::new();
+        };
+        let mut found = Vec::new();
+        for (path, places, value) in owners {
+            let keys = value.iter().flat_map(|value| keys_within(path, value));
+            found.extend(keys.filter_map(|key| limit(places, &key)));
+        }
+        found
+    })
 }
 
 /// A quantity as a number; of a distribution, its longest time.

@@ -1,10 +1,10 @@
 //! The mechanism of a story in one sentence: its causes, and what goes with the first of them.
 
 use super::rows::is_of_requests;
-use crate::diagnosis::content::diagnosis::{Factor, Incident, Symptom};
-use crate::record::edge;
-use crate::record::mechanism::Mechanism as M;
+use crate::content::diagnosis::{Factor, Incident, Symptom};
 use itertools::{Itertools, chain};
+use record::edge;
+use record::mechanism::Mechanism as M;
 
 const MAX_CLAUSES: usize = 3;
 /// A further cause is told if it has this part of the share of the first.

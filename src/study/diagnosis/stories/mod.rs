@@ -9,9 +9,9 @@ use super::evidence::events::{self, Event, EventKind};
 use super::evidence::view::{MAX_QUIET_WINDOWS, View};
 use super::evidence::witness::ranked;
 use super::incidents::{self, triggers::trigger};
-use crate::record::RunRecord;
 use clauses::Told;
 use itertools::{Itertools, chain};
+use record::RunRecord;
 use std::ops::Range;
 
 const MAX_TRIGGERS: usize = 2;
@@ -30,7 +30,7 @@ pub fn diagnose(record: &RunRecord) -> Diagnosis {
 }
 
 /// Sets the stories of a diagnosis, and what they leave out. Reruns change them, as they confirm or clear triggers.
-pub(crate) fn tell(record: &RunRecord, diagnosis: &mut Diagnosis) {
+pub fn tell(record: &RunRecord, diagnosis: &mut Diagnosis) {
     let (groups, measured) = (groups(record, diagnosis), events::measured(record));
     let timed = || groups.iter().filter_map(|group| group.windows.as_ref());
     let starts = timed()

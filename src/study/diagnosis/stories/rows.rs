@@ -1,17 +1,17 @@
 //! The rows of a story: what users notice, and then what shows the mechanism.
 
-use crate::diagnosis::content::diagnosis::{Factor, Incident, StoryRow as Row, Symptom};
-use crate::diagnosis::evidence::bursts::{has_slo, is_burst};
-use crate::diagnosis::evidence::events::Event;
-use crate::diagnosis::evidence::harm::share_of;
-use crate::diagnosis::evidence::view::View;
-use crate::diagnosis::figure::{Figure, Gauge};
-use crate::diagnosis::units::duration;
-use crate::measure::key::Kind;
-use crate::record::RunRecord;
-use crate::record::columns::{Column, Scope};
-use crate::record::profile::queue_of;
+use crate::content::diagnosis::{Factor, Incident, StoryRow as Row, Symptom};
+use crate::evidence::bursts::{has_slo, is_burst};
+use crate::evidence::events::Event;
+use crate::evidence::harm::share_of;
+use crate::evidence::view::View;
+use crate::figure::{Figure, Gauge};
+use crate::units::duration;
 use itertools::{Itertools, chain};
+use measure::key::Kind;
+use record::RunRecord;
+use record::columns::{Column, Scope};
+use record::profile::queue_of;
 
 const MAX_ROWS: usize = 4;
 /// The rows for the workloads with the main symptom. If more have it, the last row counts them together.

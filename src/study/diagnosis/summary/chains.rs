@@ -1,12 +1,12 @@
 //! Chains of causes in words.
 
-use crate::diagnosis::causes::plain_clause as clause;
-use crate::diagnosis::content::diagnosis::Reason;
-use crate::diagnosis::units::ended;
-use crate::record::edge::{callee, caller, target};
-use crate::record::mechanism::Mechanism;
-use crate::record::{Cause, CauseKind};
+use crate::causes::plain_clause as clause;
+use crate::content::diagnosis::Reason;
+use crate::units::ended;
 use itertools::Itertools;
+use record::edge::{callee, caller, target};
+use record::mechanism::Mechanism;
+use record::{Cause, CauseKind};
 
 /// `circuit breaker` of `circuit_breaker`.
 fn layer(how: Option<&str>) -> String {

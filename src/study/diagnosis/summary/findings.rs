@@ -2,16 +2,16 @@
 //! restarted, and undos that never end.
 
 use super::nodes;
-use crate::diagnosis::causes::{failing_start, restarted_by};
-use crate::diagnosis::content::diagnosis::{Diagnosis, Incident, Symptom};
-use crate::diagnosis::content::explanation::{Finding, FindingKind};
-use crate::diagnosis::evidence::backlog;
-use crate::diagnosis::evidence::view::View;
-use crate::diagnosis::units::{count, share};
-use crate::record::mechanism::Mechanism;
-use crate::record::profile::queue_of;
-use crate::record::{DueKind, Entry, Feature, RunRecord, edge};
+use crate::causes::{failing_start, restarted_by};
+use crate::content::diagnosis::{Diagnosis, Incident, Symptom};
+use crate::content::explanation::{Finding, FindingKind};
+use crate::evidence::backlog;
+use crate::evidence::view::View;
+use crate::units::{count, share};
 use itertools::Itertools;
+use record::mechanism::Mechanism;
+use record::profile::queue_of;
+use record::{DueKind, Entry, Feature, RunRecord, edge};
 
 /// The findings about nodes, of queues, of services, and of transactions.
 pub(super) fn all(record: &RunRecord, diagnosis: &Diagnosis) -> Vec<Finding> {

@@ -1,11 +1,11 @@
 //! Which services and workloads a burst affected, and its worst window.
 
-use crate::diagnosis::content::explanation::{Impact, Peak};
-use crate::diagnosis::evidence::bursts::are_waiting;
-use crate::diagnosis::evidence::view::{MAX_QUIET_WINDOWS, View, mean};
-use crate::measure::observed::per;
-use crate::record::edge;
-use crate::record::{CauseCount, RunRecord, UNANSWERED};
+use crate::content::explanation::{Impact, Peak};
+use crate::evidence::bursts::are_waiting;
+use crate::evidence::view::{MAX_QUIET_WINDOWS, View, mean};
+use measure::observed::per;
+use record::edge;
+use record::{CauseCount, RunRecord, UNANSWERED};
 use std::collections::BTreeMap;
 use std::ops::Range;
 
@@ -62,7 +62,7 @@ pub(super) fn affected(record: &RunRecord, range: &Range<usize>) -> Vec<Impact> 
 }
 
 /// The highest share of failures in windows that follow each other, and together have `enough` requests.
-fn worst_share(windows: &[(f64, f64)], enough: f64) -> f64 {
+pub fn worst_share(windows: &[(f64, f64)], enough: f64) -> f64 {
     let enough = enough.min(windows.iter().map(|it| it.0).sum());
     let from = |start: usize| {
         let (mut all, mut failed) = (0.0, 0.0);
@@ -146,18 +146,4 @@ fn wasted(record: &RunRecord, range: &Range<usize>) -> Option<f64> {
     let unfinished = (whole * measured(&series.utilization) - measured(&series.wasted)).max(0.0);
     let [wasted, busy] = [&series.wasted, &series.utilization].map(|it| sum(it, range.clone()));
     Some(per(wasted + unfinished, busy)?.min(1.0))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::worst_share;
-
-    #[test]
-    fn a_nearly_empty_window_is_not_the_worst() {
-        assert_eq!(
-            worst_share(&[(30.0, 3.0), (1.0, 1.0), (19.0, 3.0)], 20.0),
-            0.2
-        );
-        assert_eq!(worst_share(&[(1.0, 1.0), (3.0, 0.0)], 20.0), 0.25);
-    }
 }

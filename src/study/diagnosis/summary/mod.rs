@@ -2,7 +2,7 @@
 
 mod chains;
 mod findings;
-mod impact;
+pub mod impact;
 mod nodes;
 mod roots;
 
@@ -16,7 +16,7 @@ use super::evidence::bursts::{self, MIN_SHARE_OF_BURST};
 use super::evidence::view::MAX_QUIET_WINDOWS;
 use super::evidence::witness;
 use super::{stories, units};
-use crate::record::{CauseCount, RunRecord};
+use record::{CauseCount, RunRecord};
 use std::collections::BTreeMap;
 use std::ops::Range;
 
@@ -36,7 +36,7 @@ pub fn explain_and_diagnose(record: &RunRecord) -> (Explanation, Diagnosis) {
 }
 
 /// The same for a run that is diagnosed already.
-pub(crate) fn explain_with(record: &RunRecord, diagnosis: &Diagnosis) -> Explanation {
+pub fn explain_with(record: &RunRecord, diagnosis: &Diagnosis) -> Explanation {
     let ranges = &diagnosis.bursts;
     let (rows, outside) = bursts::divide(record, ranges);
     let findings = findings::all(record, diagnosis);

@@ -1,8 +1,8 @@
 //! Nodes that run out of cores, and instances that find no room.
 
-use crate::diagnosis::content::explanation::{Finding, FindingKind};
-use crate::diagnosis::units::{figure, share};
-use crate::record::RunRecord;
+use crate::content::explanation::{Finding, FindingKind};
+use crate::units::{figure, share};
+use record::RunRecord;
 
 /// A node that is out of cores for a smaller share of the time is not reported.
 const MIN_TIME: f64 = 0.01;

@@ -2,13 +2,13 @@
 //! root cause.
 
 use super::chains;
-use crate::diagnosis::causes;
-use crate::diagnosis::content::explanation::{ChainCount, PathStep, Root, RootKind};
-use crate::diagnosis::evidence::view::{MAX_QUIET_WINDOWS, View};
-use crate::diagnosis::evidence::witness::{Witness, leading, ranked};
-use crate::record::mechanism::Mechanism as M;
-use crate::record::{Cause, CauseCount, CauseKind, DueKind, RunRecord};
+use crate::causes;
+use crate::content::explanation::{ChainCount, PathStep, Root, RootKind};
+use crate::evidence::view::{MAX_QUIET_WINDOWS, View};
+use crate::evidence::witness::{Witness, leading, ranked};
 use itertools::{Itertools, izip};
+use record::mechanism::Mechanism as M;
+use record::{Cause, CauseCount, CauseKind, DueKind, RunRecord};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 

@@ -3,8 +3,6 @@
 //! What is normal comes from the time before the first fault. Beside scheduled faults, recurring ones are a part of that.
 
 mod spread;
-#[cfg(test)]
-mod tests;
 
 use super::counters::succeeded;
 use super::exposure::{Exposure, Hit};
@@ -290,7 +288,7 @@ pub(crate) fn subjects<'a>(
 }
 
 /// The windows that show a model before its first scheduled fault; none if it has no such fault.
-pub(crate) fn before_faults(model: &Model, schedule: &Schedule) -> Range<usize> {
+pub fn before_faults(model: &Model, schedule: &Schedule) -> Range<usize> {
     let mut faults = timeline(model)
         .into_iter()
         .filter(|event| !event.id.is_load());
@@ -301,7 +299,7 @@ pub(crate) fn before_faults(model: &Model, schedule: &Schedule) -> Range<usize> 
 }
 
 /// The second half of the time before it, in which caches have filled and leaders are elected.
-pub(crate) fn windows_before(onset: Instant, schedule: &Schedule) -> Range<usize> {
+pub fn windows_before(onset: Instant, schedule: &Schedule) -> Range<usize> {
     let end = schedule.window_of(onset);
     end / 2..end
 }

@@ -1,11 +1,11 @@
 //! What faults do to each service: whether it saturates or fails requests, and by how much its load is amplified.
 
-use crate::measure::exhausted::SATURATED;
-use crate::measure::exposure::Exposure;
-use crate::measure::figures::service::ServiceSize;
-use crate::measure::observed::per;
-use crate::measure::recovery::{CHANCE, falls_short};
-use crate::measure::windows::Windows;
+use crate::exhausted::SATURATED;
+use crate::exposure::Exposure;
+use crate::figures::service::ServiceSize;
+use crate::observed::per;
+use crate::recovery::{CHANCE, falls_short};
+use crate::windows::Windows;
 use model::Model;
 use policy::Outcome;
 use std::ops::Range;

@@ -4,19 +4,19 @@
 //! chains.
 
 mod names;
-pub(crate) mod profile;
+pub mod profile;
 mod settings;
 
-pub(crate) use names::event_label;
-pub(crate) use settings::calls;
+pub use names::event_label;
+pub use settings::calls;
 
-use crate::measure::combine::Combined;
-use crate::measure::windows::{WorkloadWindow, window_at};
-use crate::record::{Cause, CauseCount, Causes, FaultSpan, UNANSWERED};
+use crate::combine::Combined;
+use crate::windows::{WorkloadWindow, window_at};
 use clock::{Duration, Instant};
 use cluster::{CauseCounts, ChainId, Chains, Detail, EdgeId, Link, Occurrences, RootCause};
 use model::FaultKind;
 use policy::Outcome;
+use record::{Cause, CauseCount, Causes, FaultSpan, UNANSWERED};
 use std::collections::BTreeMap;
 
 /// The maximum number of chains in a record; all rarer ones are counted together.
@@ -44,7 +44,7 @@ impl RequestEnd {
 
 /// Counts the causes of one replication.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub(crate) struct CauseRecorder {
+pub struct CauseRecorder {
     window: CauseCounts,
     /// Windows that have ended, with their numbers.
     ended: Vec<(u32, EdgeId, RequestEnd, ChainId, Occurrences)>,
@@ -91,7 +91,7 @@ impl CauseRecorder {
     }
 
     /// By links, which are the same in all replications.
-    pub(crate) fn pooled(&self, chains: Option<&Chains>) -> PooledCauses {
+    pub fn pooled(&self, chains: Option<&Chains>) -> PooledCauses {
         let mut pooled = PooledCauses::default();
         let Some(chains) = chains else {
             return pooled;
@@ -115,7 +115,7 @@ type ChainCounts = BTreeMap<(u32, EdgeId, RequestEnd), Occurrences>;
 
 /// Counts by chain.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub(crate) struct PooledCauses {
+pub struct PooledCauses {
     chains: BTreeMap<Links, ChainCounts>,
 }
 
@@ -131,7 +131,7 @@ impl PooledCauses {
 }
 
 impl Combined<'_> {
-    pub(crate) fn causes(&self) -> Causes {
+    pub fn causes(&self) -> Causes {
         let pooled = &self.pooled.causes;
         let total = |counts: &ChainCounts| -> u64 { counts.values().map(|n| n.count).sum() };
         let mut order: Vec<_> = pooled.chains.iter().collect();

@@ -1,12 +1,12 @@
 //! The links of a chain of causes with names in the place of the world's numbers.
 
-use crate::measure::figures::ModelParts;
-use crate::measure::figures::deployment::changes;
-use crate::record::edge;
-use crate::record::mechanism::Mechanism;
-use crate::record::{Cause, CauseKind, DueKind, DueTo};
+use crate::figures::ModelParts;
+use crate::figures::deployment::changes;
 use cluster::{Detail, EdgeId, Link, RootCause};
 use model::{EventId, FaultKind, Model, Step, Target};
+use record::edge;
+use record::mechanism::Mechanism;
+use record::{Cause, CauseKind, DueKind, DueTo};
 
 impl ModelParts<'_> {
     pub(super) fn chain(&self, links: &[(Link, Option<Detail>)]) -> Vec<Cause> {
@@ -267,7 +267,7 @@ fn mechanism(detail: Detail) -> Option<Mechanism> {
 }
 
 /// The name of an event in chains and charts.
-pub(crate) fn event_label(model: &Model, event: EventId) -> String {
+pub fn event_label(model: &Model, event: EventId) -> String {
     let workload = |number: usize| &model.workloads[number].name;
     match event {
         EventId::Fault(number) => model.faults[number].kind.label(model),

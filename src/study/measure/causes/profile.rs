@@ -1,21 +1,21 @@
 //! Sums up the samples of the profiler: by replication, over replications, and at the end with names.
 
 use super::Links;
-use crate::measure::figures::ModelParts;
-use crate::measure::lost_work::{message_limit, request_limit, tail_limit};
-use crate::measure::observed::Pooled;
-use crate::measure::schedule::Schedule;
-use crate::record::ObjectiveRecord;
-use crate::record::profile::{Fate, Population, Profile, ProfileRow};
+use crate::figures::ModelParts;
+use crate::lost_work::{message_limit, request_limit, tail_limit};
+use crate::observed::Pooled;
+use crate::schedule::Schedule;
 use clock::{Duration, Instant};
 use cluster::{ChainId, Subject, World};
 use model::{Model, QuantileLimits};
+use record::ObjectiveRecord;
+use record::profile::{Fate, Population, Profile, ProfileRow};
 use stats::Histogram;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 /// So many replications are profiled. Further ones would add time, and hardly any precision.
-pub(crate) const PROFILED_REPLICATIONS: u32 = 16;
+pub const PROFILED_REPLICATIONS: u32 = 16;
 /// Without a missed objective, the requests above this quantile are the slow ones.
 const TAIL: f64 = 0.99;
 /// The heaviest chains of a subject that are kept, which bounds the size of a record.
@@ -23,7 +23,7 @@ const MAX_CHAINS: usize = 200;
 
 /// The profiles of workloads and queues. All sums are whole numbers, so the order of replications does not matter.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub(crate) struct PooledProfiles(BTreeMap<Subject, Sums>);
+pub struct PooledProfiles(BTreeMap<Subject, Sums>);
 
 #[derive(Clone, PartialEq, Debug, Default)]
 struct Sums {
@@ -53,14 +53,14 @@ fn late_limit(model: &Model, subject: Subject) -> Duration {
 }
 
 /// Whether a model has an objective that only a profile can explain.
-pub(crate) fn needs_profile(model: &Model) -> bool {
+pub fn needs_profile(model: &Model) -> bool {
     let mut workloads = (0..model.workloads.len() as u32).map(Subject::Workload);
     workloads.any(|workload| !objectives(model, workload).is_empty())
 }
 
 impl PooledProfiles {
     /// Of a replication that has ended at `end`, with the latencies in `measured`.
-    pub(crate) fn of(
+    pub fn of(
         world: &mut World,
         model: &Model,
         measured: &Pooled,
@@ -110,7 +110,7 @@ impl PooledProfiles {
     }
 
     /// The latency in milliseconds above which the tail of each subject begins, over all replications.
-    pub(crate) fn tails(times: &Pooled) -> BTreeMap<Subject, f64> {
+    pub fn tails(times: &Pooled) -> BTreeMap<Subject, f64> {
         let tail = |latencies: &Histogram| latencies.quantile(TAIL).unwrap_or(0) as f64 / 1e6;
         subjects(times)
             .map(|(subject, latencies)| (subject, tail(latencies)))
@@ -118,7 +118,7 @@ impl PooledProfiles {
     }
 
     /// By the names of their subjects. `slo` says which limit divides the slow from the ordinary.
-    pub(crate) fn named(
+    pub fn named(
         &self,
         parts: &ModelParts<'_>,
         tails: &BTreeMap<Subject, f64>,

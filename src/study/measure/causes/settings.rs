@@ -2,14 +2,14 @@
 
 use super::event_label;
 use super::profile::needs_profile;
-use crate::measure::combine::Combined;
-use crate::record::{CallSettings, Feature, QueueSettings, ServiceSettings, Settings};
+use crate::combine::Combined;
 use itertools::Itertools;
 use model::{
     CallSite, Caller, Discovery, Model, Scheduling, Service, Sharing, Step, call_sites, timeline,
 };
 use policy::Outcome;
 use policy::config::{BalancerConfig, LayerConfig, Role};
+use record::{CallSettings, Feature, QueueSettings, ServiceSettings, Settings};
 use std::collections::BTreeMap;
 
 impl Combined<'_> {
@@ -63,7 +63,7 @@ fn events(model: &Model) -> BTreeMap<String, String> {
 }
 
 /// By `caller->service.endpoint`.
-pub(crate) fn calls(model: &Model) -> BTreeMap<String, CallSettings> {
+pub fn calls(model: &Model) -> BTreeMap<String, CallSettings> {
     let mut calls: BTreeMap<String, CallSettings> = BTreeMap::new();
     let mut sites = call_sites(model);
     sites.retain(|site| site.kind.queue().is_none());

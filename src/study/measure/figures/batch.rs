@@ -1,9 +1,9 @@
 //! The batches of services with `batching`.
 
 use super::{Row, Table};
-use crate::measure::metrics::Better::Neither;
-use crate::measure::metrics::Unit::{Count, Ratio};
-use crate::measure::observed::per;
+use crate::metrics::Better::Neither;
+use crate::metrics::Unit::{Count, Ratio};
+use crate::observed::per;
 
 /// The batches of a service that began after the warm-up.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]

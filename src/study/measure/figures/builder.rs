@@ -3,15 +3,15 @@
 use super::ModelParts;
 use super::table::{Aggregation, Condition, Getter, LabelGetter, Row};
 use super::times::{AboveSlo, Statistic, Times};
-use crate::measure::counters::Ended;
-use crate::measure::exhausted::Owner;
-use crate::measure::key::Figure;
-use crate::measure::metrics::Better::Less;
-use crate::measure::metrics::{Better, Unit};
-use crate::measure::observed::{Observed, per};
-use crate::record::{Entry, Resource};
+use crate::counters::Ended;
+use crate::exhausted::Owner;
+use crate::key::Figure;
+use crate::metrics::Better::Less;
+use crate::metrics::{Better, Unit};
+use crate::observed::{Observed, per};
 use model::{LatencyQuantile, Model, QuantileLimits};
 use policy::Outcome;
+use record::{Entry, Resource};
 
 /// Rows that are being declared; `S` is what one replication measured of a component.
 pub(super) struct Table<S> {

@@ -6,14 +6,14 @@
 use super::call::Call;
 use super::service::ServiceTotals;
 use super::{ModelParts, Table};
-use crate::measure::exhausted::Owner;
-use crate::measure::metrics::Better::{Less, Neither};
-use crate::measure::metrics::Unit::{Count, Ratio};
-use crate::measure::observed::per;
-use crate::record::{Resource, Value};
+use crate::exhausted::Owner;
+use crate::metrics::Better::{Less, Neither};
+use crate::metrics::Unit::{Count, Ratio};
+use crate::observed::per;
 use clock::Instant;
 use cluster::{Edge, SlotCounters};
 use model::Model;
+use record::{Resource, Value};
 
 /// What happened at the bulkheads of one edge after the warm-up.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -186,46 +186,4 @@ pub(super) fn declare(t: &mut Table<Call>) {
 
 fn slots_at(parts: &ModelParts<'_>, edge: usize) -> Option<Slots> {
     *parts.bulkheads.get(edge)?
-}
-
-#[cfg(test)]
-mod tests {
-
-    use crate::{Options, Progress, Unit, run, testing};
-
-    /// A pool of one connection, for which one call may wait. Three calls come at once and take 10 ms each.
-    #[test]
-    fn calls_wait_for_a_slot_or_are_refused() {
-        let record = run(
-            &testing::model(
-                "
-name: pool
-run: {duration: 1s}
-policies: {pool: [{bulkhead: {max_concurrent: 1, queue: 1}}]}
-services:
-  app: {workers: 9, endpoints: {get: [{call: db.get, policy: pool}]}}
-  db: {workers: 9, endpoints: {get: [{compute: 10ms}]}}
-workloads: {users: {target: app.get, batch: {size: 3, at: 100ms}}}
-",
-            ),
-            &Options::default(),
-            &Progress::new(),
-        )
-        .unwrap();
-        let call = &record.calls["app->db.get"];
-        // The first takes the place, the second waits its 10 ms, the third is refused.
-        let counts =
-            ["places", "waited", "refused"].map(|key| call.count(&format!("bulkhead.{key}")));
-        assert_eq!(counts, [1, 1, 1]);
-        assert_eq!(call.mean("bulkhead.wait_ms"), Some(10.0));
-        assert_eq!(call.mean("bulkhead.max"), Some(1.0));
-        let utilization = call.mean("bulkhead.utilization").unwrap();
-        assert!((utilization - 0.02).abs() < 1e-9);
-        assert_eq!(record.calls["users->app.get"].get("bulkhead.places"), None);
-        let metric = record.metrics["calls.app->db.get.bulkhead.wait"];
-        assert_eq!(
-            (metric.mean, metric.unit),
-            (Some(10.0), Some(Unit::Milliseconds))
-        );
-    }
 }

@@ -2,10 +2,10 @@
 
 use super::bulkhead::{self, Bulkhead};
 use super::{ComponentKind, Table, limit, named};
-use crate::measure::counters::{Ended, counters, succeeded};
-use crate::measure::metrics::Better::{Less, Neither};
-use crate::measure::metrics::Unit::Count;
-use crate::measure::observed::per;
+use crate::counters::{Ended, counters, succeeded};
+use crate::metrics::Better::{Less, Neither};
+use crate::metrics::Unit::Count;
+use crate::observed::per;
 use cluster::CallCounters;
 use policy::Outcome;
 
@@ -22,8 +22,8 @@ counters! {
 
 /// The calls of an edge in one replication, or in a part of it.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
-pub(crate) struct Call {
-    pub(crate) counts: CallCounts,
+pub struct Call {
+    pub counts: CallCounts,
     pub(crate) bulkhead: Option<Bulkhead>,
 }
 

@@ -1,10 +1,10 @@
 //! The damage of faults that spreads to other requests, or outlasts them.
 
 use super::{ComponentKind, Row, Table};
-use crate::measure::cascade::{Cascade, Recovery};
-use crate::measure::metrics::Better::{Less, More};
-use crate::measure::metrics::Unit::{Count, Ratio};
-use crate::measure::observed::Observed;
+use crate::cascade::{Cascade, Recovery};
+use crate::metrics::Better::{Less, More};
+use crate::metrics::Unit::{Count, Ratio};
+use crate::observed::Observed;
 
 /// The recovery of a workload or a queue.
 pub(super) fn recovery(of: fn(&Observed, usize) -> Option<&Recovery>) -> Vec<Row> {

@@ -1,8 +1,8 @@
 //! The ready instances of services that are deployed, scaled, stopped or rescheduled.
 
 use super::{Row, Table};
-use crate::measure::metrics::Better::{Less, More};
-use crate::measure::metrics::Unit::Count;
+use crate::metrics::Better::{Less, More};
+use crate::metrics::Unit::Count;
 use clock::Instant;
 use cluster::{CensusExtremes, Counters};
 use model::{Disruption, disruptions_of, has_instance_turnover};

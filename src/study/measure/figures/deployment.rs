@@ -3,17 +3,17 @@
 //! They count even if they happen during the warm-up, as they happen only once.
 
 use super::{ComponentKind, ModelParts, Table};
-use crate::measure::metrics::Better::{Less, Neither};
-use crate::measure::metrics::Unit::{Count, Milliseconds};
-use crate::measure::observed::Observed;
-use crate::record::{FaultSpan, Value};
+use crate::metrics::Better::{Less, Neither};
+use crate::metrics::Unit::{Count, Milliseconds};
+use crate::observed::Observed;
 use clock::Instant;
 use cluster::DeploymentFact;
 use model::Model;
+use record::{FaultSpan, Value};
 
 /// One deployment or push in one replication.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub(crate) struct Deployment {
+pub struct Deployment {
     began: Option<Instant>,
     alarm: Option<Instant>,
     acts: Option<Instant>,
@@ -37,7 +37,7 @@ pub(crate) struct Deployment {
 
 impl Deployment {
     /// `failed`: requests of workloads that have failed until now, including those of the warm-up.
-    pub(crate) fn count(&mut self, now: Instant, fact: DeploymentFact, failed: impl Fn() -> u64) {
+    pub fn count(&mut self, now: Instant, fact: DeploymentFact, failed: impl Fn() -> u64) {
         match fact {
             DeploymentFact::Began => self.failed = [failed(); 2],
             DeploymentFact::Settled | DeploymentFact::Superseded => {
@@ -75,7 +75,7 @@ impl Deployment {
     }
 
     /// The run is over, with this number of failed requests of workloads.
-    pub(crate) fn finish(&mut self, failed: u64) {
+    pub fn finish(&mut self, failed: u64) {
         if self.began.is_some() && !self.is_complete {
             self.failed[1] = failed;
         }
@@ -87,7 +87,7 @@ impl Deployment {
     }
 }
 
-pub(super) fn kind() -> ComponentKind {
+pub fn kind() -> ComponentKind {
     let mut t = Table::<Deployment>::new(|observed, change| observed.deployments.get(change));
     t.label("service", "string", |parts, _, change| {
         Some(Value::Word(name(parts, change)?.service.into()))
@@ -282,64 +282,4 @@ pub(crate) fn over_time(model: &Model, observed: &Observed, end: f64) -> Vec<Fau
         })
     };
     of.clone().filter_map(span).collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use clock::Duration;
-
-    fn value(change: Deployment, key: &str) -> Option<f64> {
-        let observed = Observed {
-            deployments: vec![change],
-            ..Observed::default()
-        };
-        kind().value(&observed, key)
-    }
-
-    #[test]
-    fn the_times_of_a_rollback_add_up() {
-        let mut change = Deployment::default();
-        let at = |s| Instant::ZERO + Duration::from_secs(s);
-        let none = || 0;
-        change.count(at(10), DeploymentFact::Began, none);
-        assert_eq!(value(change, "detect_s"), None);
-        change.count(at(13), DeploymentFact::Alarm { harmless: false }, none);
-        change.count(at(20), DeploymentFact::RollbackBegan, none);
-        let (undone, wrong) = (7, 3);
-        for _ in 0..5 {
-            change.count(at(20), DeploymentFact::CorruptWrite, none);
-        }
-        change.count(at(21), DeploymentFact::Restored { undone, wrong }, none);
-        change.count(at(25), DeploymentFact::Reverted, none);
-        change.count(at(31), DeploymentFact::RolledBack { verified: true }, none);
-        let value = |key| value(change, key);
-        let parts = ["detect_s", "react_s", "execute_s", "verify_s"].map(value);
-        assert_eq!(parts, [3e3, 7e3, 5e3, 6e3].map(Some));
-        assert_eq!(value("total_s"), Some(21e3));
-        assert_eq!(value("lost_writes"), Some(4.0));
-        assert_eq!(value("wrong_writes_left"), Some(2.0));
-    }
-
-    #[test]
-    fn failed_requests_count_until_the_change_is_through() {
-        let at = |s| Instant::ZERO + Duration::from_secs(s);
-        let mut through = Deployment::default();
-        through.count(at(10), DeploymentFact::Began, || 3);
-        through.count(at(25), DeploymentFact::RolledOut, || 5);
-        through.count(at(30), DeploymentFact::Settled, || 10);
-        through.finish(90);
-        assert_eq!(value(through, "rollout_s"), Some(15e3));
-        assert_eq!(value(through, "failed_requests"), Some(7.0));
-        // Its rollback is still in progress when the run ends.
-        through.count(at(40), DeploymentFact::RollbackBegan, || 20);
-        through.finish(90);
-        assert_eq!(value(through, "failed_requests"), Some(87.0));
-        // Its rollout is.
-        let mut under_way = Deployment::default();
-        under_way.count(at(10), DeploymentFact::Began, || 3);
-        under_way.finish(90);
-        assert_eq!(value(under_way, "rollout_s"), None);
-        assert_eq!(value(under_way, "failed_requests"), Some(87.0));
-    }
 }

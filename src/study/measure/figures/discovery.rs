@@ -1,13 +1,13 @@
 //! How callers learn which instances of a service exist.
 
 use super::{ComponentKind, Table};
-use crate::measure::metrics::Better::{Less, Neither};
-use crate::measure::metrics::Unit::{Count, Milliseconds};
-use crate::measure::observed::per;
-use crate::record::Value;
+use crate::metrics::Better::{Less, Neither};
+use crate::metrics::Unit::{Count, Milliseconds};
+use crate::observed::per;
 use clock::{Duration, Instant};
 use cluster::DiscoveryFact;
 use model::Discovery as Method;
+use record::Value;
 use stats::Gauge;
 use std::collections::BTreeMap;
 

@@ -5,22 +5,22 @@
 
 use super::times::{Statistic, Times};
 use super::{ComponentKind, ModelParts, Table, named};
-use crate::measure::metrics::Better::{Less, Neither};
-use crate::measure::metrics::Unit::Milliseconds;
-use crate::record::Value;
+use crate::metrics::Better::{Less, Neither};
+use crate::metrics::Unit::Milliseconds;
 use clock::{Duration, Instant};
 use cluster::GroupFact;
 use model::{LatencyQuantile, Replication, ReplicationProtocol, Service, ServiceId};
+use record::Value;
 use stats::Histogram;
 
 /// Counts the events in one group of replicas.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct GroupRecorder {
+pub struct GroupRecorder {
     counts: GroupCounts,
     times: GroupTimes,
     /// The start and end of the times without a leader, from the start of the run.
     leaderless: Vec<(Instant, Instant)>,
-    since: Option<Instant>,
+    pub since: Option<Instant>,
     /// When it last lost its leader.
     lost_at: Instant,
     /// When an old primary last acknowledged a write, if it has since the last failover.
@@ -51,19 +51,19 @@ struct GroupCounts {
 
 /// Times of a group, which can be added over replications in any order.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub(crate) struct GroupTimes {
-    leaderless: Histogram,
+pub struct GroupTimes {
+    pub leaderless: Histogram,
     staleness: Histogram,
 }
 
 /// A group in one replication.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub(crate) struct Group {
+pub struct Group {
     counts: GroupCounts,
     leaderless: Option<Times>,
     staleness: Option<Times>,
     /// For charts: the start and end of the times without a leader.
-    pub(crate) leaderless_spans: Vec<(Instant, Instant)>,
+    pub leaderless_spans: Vec<(Instant, Instant)>,
 }
 
 /// The number of times that are kept for charts, which could not distinguish more.
@@ -99,7 +99,7 @@ impl GroupRecorder {
     }
 
     /// `is_warm`: whether the warm-up is over.
-    pub(crate) fn count(&mut self, now: Instant, fact: GroupFact, is_warm: bool) {
+    pub fn count(&mut self, now: Instant, fact: GroupFact, is_warm: bool) {
         match fact {
             GroupFact::Leads { .. } => self.end_leaderless(now, is_warm),
             GroupFact::Leaderless => (self.since, self.lost_at) = (Some(now), now),
@@ -147,7 +147,7 @@ impl GroupRecorder {
         }
     }
 
-    pub(crate) fn finish(mut self, end: Instant, is_warm: bool) -> (Group, GroupTimes) {
+    pub fn finish(mut self, end: Instant, is_warm: bool) -> (Group, GroupTimes) {
         self.end_leaderless(end, is_warm);
         let group = Group {
             counts: self.counts,
@@ -174,7 +174,7 @@ impl GroupTimes {
     }
 }
 
-pub(super) fn kind() -> ComponentKind {
+pub fn kind() -> ComponentKind {
     let mut t = Table::<Group>::new(|observed, group| observed.groups.get(group));
     t.label("protocol", "string", |parts, _, group| {
         let name = replication(parts, group).map_or("standby", |it| it.protocol.name());
@@ -288,49 +288,4 @@ fn has_lag(parts: &ModelParts<'_>, group: usize) -> bool {
 
 fn service(parts: &ModelParts<'_>, group: usize) -> Option<ServiceId> {
     parts.model.replicated().nth(group)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::measure::observed::Observed;
-
-    fn at(ms: u64) -> Instant {
-        Instant::ZERO + Duration::from_millis(ms)
-    }
-
-    #[test]
-    fn times_without_a_leader_are_those_between_the_facts() {
-        let leads = |ms| GroupFact::Leads {
-            leaderless: Duration::from_millis(ms),
-        };
-        let mut recorder = GroupRecorder {
-            since: Some(Instant::ZERO),
-            ..GroupRecorder::default()
-        };
-        // The first is over before the warm-up is.
-        recorder.count(at(200), leads(200), false);
-        recorder.count(at(1000), GroupFact::Leaderless, true);
-        recorder.count(at(1300), GroupFact::Candidate, true);
-        recorder.count(at(1400), leads(400), true);
-        // Another instance leads, without a time in between.
-        recorder.count(at(2000), leads(0), true);
-        recorder.count(at(3000), GroupFact::Leaderless, true);
-        let (group, times) = recorder.finish(at(3100), true);
-        let spans = [(0, 200), (1000, 1400), (3000, 3100)];
-        let spans = spans.map(|(from, to)| (at(from), at(to)));
-        assert_eq!(group.leaderless_spans, spans);
-        assert_eq!(times.leaderless.count(), 2);
-        let observed = Observed {
-            groups: vec![group],
-            ..Observed::default()
-        };
-        let value = |key| kind().value(&observed, key);
-        assert_eq!(value("elections"), Some(2.0));
-        assert_eq!(value("leaderless_ms.count"), Some(2.0));
-        assert_eq!(value("leaderless_ms.total"), Some(500.0));
-        assert_eq!(value("leaderless_ms.mean"), Some(250.0));
-        assert_eq!(value("leaderless_ms.max"), Some(400.0));
-        assert_eq!(value("staleness_ms.max"), None);
-    }
 }

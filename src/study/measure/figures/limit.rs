@@ -2,9 +2,9 @@
 //! window.
 
 use super::{ModelParts, Row, Table};
-use crate::measure::metrics::Better::Neither;
-use crate::measure::metrics::Unit::Count;
-use crate::measure::observed::{Observed, per};
+use crate::metrics::Better::Neither;
+use crate::metrics::Unit::Count;
+use crate::observed::{Observed, per};
 use cluster::LimitOwner;
 
 /// Limits are added in so many parts of a request, as whole numbers.

@@ -7,29 +7,29 @@
 pub(crate) mod batch;
 mod builder;
 pub(crate) mod bulkhead;
-pub(crate) mod busiest;
-pub(crate) mod call;
+pub mod busiest;
+pub mod call;
 mod cascade;
 pub(crate) mod census;
-pub(crate) mod deployment;
+pub mod deployment;
 pub(crate) mod discovery;
-pub(crate) mod group;
+pub mod group;
 pub(crate) mod limit;
 pub(crate) mod node;
-pub(crate) mod order;
+pub mod order;
 mod parts;
 pub(crate) mod pool;
-pub(crate) mod queue;
-pub(crate) mod service;
+pub mod queue;
+pub mod service;
 pub(crate) mod store;
 mod table;
-pub(crate) mod tenants;
-pub(crate) mod times;
-pub(crate) mod transaction;
+pub mod tenants;
+pub mod times;
+pub mod transaction;
 pub(crate) mod workload;
 
 use builder::{Table, named};
-pub(crate) use parts::ModelParts;
+pub use parts::ModelParts;
 pub(crate) use table::Aggregation;
 pub use table::{ComponentKind, Row};
 
@@ -41,7 +41,7 @@ pub fn kinds() -> &'static [ComponentKind] {
 }
 
 /// The same, and then the cascade, which is only among the `metrics` of a run.
-pub(crate) fn kinds_of_metrics() -> &'static [ComponentKind] {
+pub fn kinds_of_metrics() -> &'static [ComponentKind] {
     static KINDS: LazyLock<Vec<ComponentKind>> = LazyLock::new(|| {
         vec![
             workload::kind(),
@@ -70,25 +70,4 @@ pub(crate) fn kinds_of_metrics() -> &'static [ComponentKind] {
 pub fn kind(key: &str) -> &'static ComponentKind {
     let found = kinds_of_metrics().iter().find(|kind| kind.key == key);
     found.unwrap_or_else(|| panic!("no group of metrics is called `{key}`"))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use std::collections::BTreeSet;
-
-    #[test]
-    fn every_figure_has_a_name_of_its_own_and_an_explanation() {
-        for kind in kinds_of_metrics() {
-            let mut keys = BTreeSet::new();
-            let mut names = BTreeSet::new();
-            for row in &kind.rows {
-                let key = format!("{} {row:?}", kind.key);
-                assert!(!row.help.is_empty() && !row.help.ends_with('.'), "{key}");
-                assert!(keys.insert(&row.key), "{key} is there twice");
-                let is_new = !row.is_metric() || names.insert(&row.name);
-                assert!(is_new, "{key} has the name of another one");
-            }
-        }
-    }
 }

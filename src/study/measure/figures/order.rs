@@ -4,18 +4,18 @@
 
 use super::times::{AboveSlo, Statistic, Times, above_slo, for_ever};
 use super::{ComponentKind, Table};
-use crate::measure::key::Figure;
-use crate::measure::metrics::Better::{Less, More, Neither};
-use crate::measure::metrics::Unit::{Milliseconds, Ratio};
-use crate::record::Value;
+use crate::key::Figure;
+use crate::metrics::Better::{Less, More, Neither};
+use crate::metrics::Unit::{Milliseconds, Ratio};
 use clock::Instant;
 use cluster::{OrderState, PlacedOrder};
 use model::Model;
+use record::Value;
 use stats::Histogram;
 
 /// The orders of a replication.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(crate) struct Orders {
+pub struct Orders {
     /// How many are in each state, in the order of [`OrderState::ALL`].
     states: [u64; OrderState::ALL.len()],
     completion: Option<Times>,
@@ -25,7 +25,7 @@ pub(crate) struct Orders {
 impl Orders {
     /// Counts the orders of a run that is measured from one time on, and was followed until another. Also returns the times
     /// until they were complete.
-    pub(crate) fn of(
+    pub fn of(
         model: &Model,
         orders: impl Iterator<Item = PlacedOrder>,
         (from, end): (Instant, Instant),

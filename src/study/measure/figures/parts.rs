@@ -1,21 +1,21 @@
 //! What figures need to know of a model, some of which is known only when its world is built.
 
-use crate::measure::exposure::Exposure;
-use crate::measure::figures::bulkhead::Slots;
+use crate::exposure::Exposure;
+use crate::figures::bulkhead::Slots;
 use cluster::{Edge, LimitOwner, TransactionStep, World};
 use model::{Model, ZoneId};
 use std::collections::BTreeSet;
 use std::sync::OnceLock;
 
 /// The parts of a model that have figures. They are the same in every world of the model.
-pub(crate) struct ModelParts<'a> {
-    pub(crate) model: &'a Model,
+pub struct ModelParts<'a> {
+    pub model: &'a Model,
     /// `caller->service.endpoint`; those of workloads come first.
-    pub(crate) edges: Vec<String>,
+    pub edges: Vec<String>,
     /// By edge.
     pub(crate) bulkheads: Vec<Option<Slots>>,
     /// By number of the step.
-    pub(crate) transactions: Vec<TransactionStep>,
+    pub transactions: Vec<TransactionStep>,
     /// By service: whether it has several instances, and the load of each is measured.
     pub(crate) has_busiest: Vec<bool>,
     /// Where concurrency limits are.
@@ -31,7 +31,7 @@ pub(crate) struct ModelParts<'a> {
 }
 
 impl<'a> ModelParts<'a> {
-    pub(crate) fn of(model: &'a Model, world: &World) -> Self {
+    pub fn of(model: &'a Model, world: &World) -> Self {
         let edges = world.edges().iter();
         let name = |edge: &Edge| format!("{}->{}", edge.caller, edge.target);
         let services = world.counters.services.iter();

@@ -5,14 +5,14 @@
 
 use super::times::{AboveSlo, Statistic, Times, above_slo};
 use super::{ComponentKind, Table, busiest, named};
-use crate::measure::counters::counters;
-use crate::measure::drain::{Consumers, Draining};
-use crate::measure::growth::Growth;
-use crate::measure::key::Figure;
-use crate::measure::lost_work::message_limit;
-use crate::measure::metrics::Better::{Less, Neither};
-use crate::measure::metrics::Unit::{Count, Ratio};
-use crate::measure::observed::per;
+use crate::counters::counters;
+use crate::drain::{Consumers, Draining};
+use crate::growth::Growth;
+use crate::key::Figure;
+use crate::lost_work::message_limit;
+use crate::metrics::Better::{Less, Neither};
+use crate::metrics::Unit::{Count, Ratio};
+use crate::observed::per;
 use clock::{Duration, Instant};
 use cluster::MessageFact;
 use model::{Acks, Model};
@@ -20,9 +20,9 @@ use stats::{Backlog, Gauge, Histogram};
 
 /// Counts the events of one queue.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub(crate) struct QueueRecorder {
+pub struct QueueRecorder {
     /// The number of consumer groups.
-    groups: u64,
+    pub groups: u64,
     backlog: Backlog,
     counts: QueueCounts,
     /// The times from the start of `publish` until the handler has finished.
@@ -45,7 +45,7 @@ pub(crate) struct QueueRecorder {
     /// See [`cluster::World::messages_never_stored`].
     pub(crate) never_stored: u64,
     /// The delay with which they count.
-    for_ever: Duration,
+    pub for_ever: Duration,
     /// The delay after which a message is lost work.
     overdue_after: Duration,
     /// See [`poll_limit`].
@@ -105,19 +105,19 @@ counters! {
 
 impl QueueRecorder {
     /// The run has ended with messages in the queue, which were published at these times.
-    pub(crate) fn left(&mut self, warmup_end: Instant, published: impl Iterator<Item = Instant>) {
+    pub fn left(&mut self, warmup_end: Instant, published: impl Iterator<Item = Instant>) {
         self.in_queue = published
             .filter(|published| *published >= warmup_end)
             .count() as u64;
     }
 
     /// A message of this age is not followed any further.
-    pub(crate) fn unhandled(&mut self, age: Duration) {
+    pub fn unhandled(&mut self, age: Duration) {
         self.ages.add(age.as_nanos());
     }
 
     /// A message of this age is handled, or lost.
-    pub(crate) fn done(&mut self, age: Duration, is_lost: bool) {
+    pub fn done(&mut self, age: Duration, is_lost: bool) {
         if is_lost {
             self.never_handled.add(age.as_nanos());
         } else {
@@ -173,7 +173,7 @@ impl QueueRecorder {
     }
 
     /// An event of a message that was published at this time.
-    pub(crate) fn count(&mut self, warmup_end: Instant, published: Instant, fact: MessageFact) {
+    pub fn count(&mut self, warmup_end: Instant, published: Instant, fact: MessageFact) {
         let totals = &mut self.totals;
         match fact {
             MessageFact::Published => totals.published += 1,
@@ -217,7 +217,7 @@ impl QueueRecorder {
         }
     }
 
-    pub(crate) fn set_depth(&mut self, now: Instant, depth: u64) {
+    pub fn set_depth(&mut self, now: Instant, depth: u64) {
         self.depth.set(now.as_nanos(), depth);
         self.draining.set(now, depth);
         // A message that was stored twice is handled for the first time only once.
@@ -237,7 +237,7 @@ impl QueueRecorder {
         }
     }
 
-    pub(crate) fn end_warmup(&mut self, at: Instant) {
+    pub fn end_warmup(&mut self, at: Instant) {
         self.depth_before = self.depth.integral(at.as_nanos());
         self.depth.restart_max();
         if let Some((gauge, draining)) = &mut self.unhandled {
@@ -248,7 +248,7 @@ impl QueueRecorder {
     }
 
     /// The increase since the end of the last window.
-    pub(crate) fn close_window(&mut self, end: Instant) -> QueueTotals {
+    pub fn close_window(&mut self, end: Instant) -> QueueTotals {
         let mut mark = self.window;
         let increase = self.since(&mut mark, end);
         self.window = mark;
@@ -288,7 +288,7 @@ impl QueueRecorder {
     }
 
     /// `seconds`: from the end of the warm-up to the end of the run.
-    pub(crate) fn finish(&self, end: Instant, seconds: f64) -> Queue {
+    pub fn finish(&self, end: Instant, seconds: f64) -> Queue {
         let depth = self.depth.integral(end.as_nanos()) - self.depth_before;
         let measured = seconds > 0.0;
         let never_stored = self.never_stored * self.groups;
@@ -342,7 +342,7 @@ pub(crate) fn poll_limit(model: &Model, queue: usize) -> Option<f64> {
 
 /// The SLOs of a queue, or else those of the orders that pass it: an order is late if one of its messages alone takes longer
 /// than the whole may.
-pub(crate) fn delay_limits(model: &Model, queue: usize) -> &[(model::LatencyQuantile, Duration)] {
+pub fn delay_limits(model: &Model, queue: usize) -> &[(model::LatencyQuantile, Duration)] {
     let mut orders = model.orders.iter();
     match model.slo.queues.iter().find(|(of, _)| *of == queue) {
         Some((_, limits)) => limits,
@@ -358,16 +358,16 @@ pub(crate) fn for_ever(model: &Model, queue: usize) -> Duration {
     super::times::for_ever(model, delay_slos(model, queue))
 }
 
-pub(crate) fn delay_slos(model: &Model, queue: usize) -> &[(model::LatencyQuantile, Duration)] {
+pub fn delay_slos(model: &Model, queue: usize) -> &[(model::LatencyQuantile, Duration)] {
     let own = model.slo.queues.iter().find(|(of, _)| *of == queue);
     own.map_or(&[], |(_, limits)| limits)
 }
 
 /// A queue in one replication.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(crate) struct Queue {
+pub struct Queue {
     counts: QueueCounts,
-    pub(crate) time: Option<Times>,
+    pub time: Option<Times>,
     delay: Option<Times>,
     above_slo: AboveSlo,
     in_queue: u64,
@@ -376,7 +376,7 @@ pub(crate) struct Queue {
     lost: (u64, u64),
     /// The messages that were not handled in time, and all of which that is known.
     lost_work: (u64, u64),
-    pub(crate) growth: f64,
+    pub growth: f64,
     /// The time that it took to drain after its peak, and whether it was drained before the end.
     drain: Option<(Duration, bool)>,
     /// The peak of the unhandled messages, and the time that they took to drain.
@@ -387,7 +387,7 @@ pub(crate) struct Queue {
     depth_end: Option<f64>,
 }
 
-pub(super) fn kind() -> ComponentKind {
+pub fn kind() -> ComponentKind {
     let mut t = Table::<Queue>::new(|observed, q| observed.queues.get(q));
     t.sum("published", Neither, |q| q.counts.published)
         .help("Messages that the broker accepted; one that a producer sent twice counts twice");
@@ -489,97 +489,5 @@ pub(super) fn kind() -> ComponentKind {
              dead-lettered + dropped + expired + in the queue.",
         rows: t.finish(),
         names: |parts| named(parts.model.queues.iter().map(|queue| &queue.name)),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::measure::observed::Observed;
-
-    fn at(ms: u64) -> Instant {
-        Instant::ZERO + Duration::from_millis(ms)
-    }
-
-    /// The figures of a queue by their keys.
-    fn values(queue: Queue) -> impl Fn(&str) -> Option<f64> {
-        let observed = Observed {
-            queues: vec![queue],
-            ..Observed::default()
-        };
-        move |key| kind().value(&observed, key)
-    }
-
-    #[test]
-    fn figures_by_hand() {
-        use MessageFact::*;
-        let mut queue = QueueRecorder {
-            groups: 1,
-            ..QueueRecorder::default()
-        };
-        let warm = at(10);
-        let heard = [
-            (5, Published),
-            (12, Published),
-            (12, Delivered { again: false }),
-            (13, Published),
-            // Published before the warm-up's end: seen in the windows alone.
-            (5, Acknowledged),
-            (12, Delivered { again: true }),
-            (12, Acknowledged),
-            (13, DeadLettered),
-        ];
-        for (published, fact) in heard {
-            queue.count(warm, at(published), fact);
-        }
-        queue.done(Duration::from_millis(6), false);
-        queue.set_depth(at(5), 1);
-        queue.end_warmup(warm);
-        queue.set_depth(at(12), 3);
-        queue.set_depth(at(16), 0);
-        let window = queue.close_window(at(20));
-        assert_eq!((window.published, window.acknowledged), (3, 2));
-        assert_eq!((window.oldest, window.looks), (0, 1));
-        let value = values(queue.finish(at(20), 0.01));
-        assert_eq!(value("published"), Some(2.0));
-        assert_eq!(value("acknowledged"), Some(1.0));
-        assert_eq!(value("delivered"), Some(2.0));
-        assert_eq!(value("redelivered"), Some(1.0));
-        assert_eq!(value("dead_lettered"), Some(1.0));
-        assert_eq!(value("time_ms.mean"), Some(6.0));
-        // 2 ms of 1 and 4 ms of 3, over 10 ms.
-        assert_eq!(value("depth.mean"), Some(1.4));
-        assert_eq!(value("depth.max"), Some(3.0));
-        assert_eq!(value("depth.end"), Some(0.0));
-    }
-
-    #[test]
-    fn a_message_that_still_waits_has_the_age_it_has_reached() {
-        let mut queue = QueueRecorder::default();
-        queue.done(Duration::from_millis(4), false);
-        queue.unhandled(Duration::from_millis(99));
-        queue.left(at(0), [at(1)].into_iter());
-        let value = values(queue.finish(at(100), 0.1));
-        assert_eq!(value("time_ms.max"), Some(4.0));
-        assert_eq!(value("delay_ms.max"), Some(99.0));
-        assert_eq!(value("delay_ms.mean"), Some((4.0 + 99.0) / 2.0));
-        assert_eq!(value("in_queue"), Some(1.0));
-    }
-
-    /// Otherwise a queue whose messages all expire would have no delay.
-    #[test]
-    fn an_expired_message_is_late_for_ever() {
-        let for_ever = Duration::from_millis(700);
-        let mut queue = QueueRecorder {
-            for_ever,
-            ..QueueRecorder::default()
-        };
-        queue.count(at(0), at(0), MessageFact::Published);
-        queue.done(Duration::from_millis(50), true);
-        queue.count(at(0), at(0), MessageFact::Expired);
-        let value = values(queue.finish(at(100), 0.1));
-        assert_eq!(value("expired"), Some(1.0));
-        assert_eq!(value("delay_ms.max"), Some(700.0));
-        assert_eq!(value("time_ms.max"), None);
     }
 }

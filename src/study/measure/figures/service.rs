@@ -2,15 +2,15 @@
 
 use super::times::{Statistic, Times};
 use super::{ComponentKind, ModelParts, Table, busiest, limit, named};
-use crate::measure::counters::counters;
-use crate::measure::exhausted::Owner;
-use crate::measure::metrics::Better::{Less, Neither};
-use crate::measure::metrics::Unit::{Count, PerSecond, Ratio};
-use crate::measure::observed::per;
-use crate::record::Resource;
+use crate::counters::counters;
+use crate::exhausted::Owner;
+use crate::metrics::Better::{Less, Neither};
+use crate::metrics::Unit::{Count, PerSecond, Ratio};
+use crate::observed::per;
 use clock::Instant;
 use cluster::ServiceCounters;
 use model::{Memory, Model, Scheduling};
+use record::Resource;
 use stats::Gauge;
 
 counters! {
@@ -142,25 +142,25 @@ impl ServiceTotals {
 
 /// A service in one replication, or in a part of it.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(crate) struct Service {
-    pub(crate) seconds: f64,
+pub struct Service {
+    pub seconds: f64,
     pub(crate) capacity: ServiceSize,
-    pub(crate) totals: ServiceTotals,
+    pub totals: ServiceTotals,
     /// A part of a replication has none.
-    pub(crate) extremes: Option<Extremes>,
+    pub extremes: Option<Extremes>,
 }
 
 /// What cannot be added over replications.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(crate) struct Extremes {
-    pub(crate) queue: u64,
+pub struct Extremes {
+    pub queue: u64,
     /// The workers that requests held.
-    pub(crate) held: u64,
+    pub held: u64,
     pub(crate) instances: u64,
     /// The bytes that one instance used beyond its base, if it has a memory limit.
     pub(crate) most_memory: u64,
     /// Until the first work of a request began.
-    pub(crate) wait: Option<Times>,
+    pub wait: Option<Times>,
     /// The utilization of the instances that are up, in the busiest part of the time.
     pub(crate) busiest: Option<f64>,
     /// The highest rate of arrivals in such a part.
@@ -180,13 +180,13 @@ pub(crate) struct ServiceSize {
 
 /// Workers or cores of a service.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(crate) struct WorkerCount {
+pub struct WorkerCount {
     /// In one instance, as the model states them.
-    pub(crate) each: f64,
+    pub each: f64,
     /// The number of instances, up or not; `None` with an autoscaler.
-    pub(crate) instances: Option<f64>,
+    pub instances: Option<f64>,
     /// Whether it counts workers, which a push can change, and not cores.
-    pub(crate) are_workers: bool,
+    pub are_workers: bool,
 }
 
 /// The workers of an instance or, if they share cores, as many of those as the most workers of any revision can use.
@@ -463,72 +463,4 @@ fn instances(t: &mut Table<Service>) {
             let autoscale = parts.model.services[s].autoscale.as_ref();
             autoscale.is_some_and(|it| it.min == 0)
         });
-}
-
-#[cfg(test)]
-mod tests {
-    use crate::record::Resource;
-    use crate::{Options, Progress, run, testing};
-
-    #[test]
-    fn the_service_time_is_how_long_a_request_keeps_a_worker_busy() {
-        let model = testing::model(
-            "
-name: work
-run: {duration: 1s}
-services:
-  s: {workers: 1, endpoints: {short: [{compute: 10ms}], long: [{wait: 5ms}, {compute: 40ms}]}}
-workloads:
-  a: {target: s.short, batch: {size: 3, at: 100ms}}
-  b: {target: s.long, batch: {size: 1, at: 500ms}}
-",
-        );
-        let record = run(&model, &Options::default(), &Progress::new()).unwrap();
-        // A blocking worker is busy while it waits: (3 × 10 + 45) ÷ 4.
-        let time = record.services["s"].mean("service_time_ms").unwrap();
-        assert!((time - 18.75).abs() < 1e-9, "{time}");
-    }
-
-    /// Four requests of 10 ms at once, one worker, callers that wait for 25 ms: the third is being served and the
-    /// fourth waits when they give up.
-    #[test]
-    fn requests_whose_callers_give_up_are_counted() {
-        let model = testing::model(
-            "
-name: impatient
-run: {duration: 1s}
-services: {s: {workers: 1, endpoints: {e: [{compute: 10ms}]}}}
-policies: {p: [{timeout: 25ms}]}
-workloads: {w: {target: s.e, policy: p, batch: {size: 4, at: 100ms}}}
-",
-        );
-        let record = run(&model, &Options::default(), &Progress::new()).unwrap();
-        assert_eq!(record.services["s"].count("abandoned"), 2);
-    }
-
-    /// 30 ms of work, of which the quota allows 20 in each 100: it is interrupted for 80 ms.
-    #[test]
-    fn a_quota_counts_its_periods_and_the_time_that_it_costs() {
-        let model = testing::model(
-            "
-name: quota
-run: {duration: 1s}
-services: {s: {cores: 0.2, quota: {period: 100ms}, endpoints: {e: [{compute: 30ms}]}}}
-workloads: {w: {target: s.e, batch: {size: 1, at: 100ms}}}
-",
-        );
-        let record = run(&model, &Options::default(), &Progress::new()).unwrap();
-        let service = &record.services["s"];
-        let counts = ["periods", "throttled"].map(|key| service.count(&format!("quota.{key}")));
-        assert_eq!(counts, [2, 1]);
-        let close = |value: f64, expected: f64| assert!((value - expected).abs() < 1e-9, "{value}");
-        close(service.mean("quota.throttled_time").unwrap(), 0.08);
-        // 30 ms of the 200 that 0.2 cores do in a second.
-        close(service.mean("utilization").unwrap(), 0.15);
-        let found = record.exhausted.clone();
-        assert_eq!(found.len(), 1, "{found:?}");
-        assert_eq!(found[0].resource, Resource::Quota);
-        close(found[0].time, 0.08);
-        close(found[0].used, 0.15);
-    }
 }

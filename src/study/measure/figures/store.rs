@@ -2,14 +2,14 @@
 
 use super::times::{Statistic, Times};
 use super::{ComponentKind, Table};
-use crate::measure::metrics::Better::{Less, Neither};
-use crate::measure::metrics::Unit::Ratio;
+use crate::metrics::Better::{Less, Neither};
+use crate::metrics::Unit::Ratio;
 use clock::Duration;
 use stats::Histogram;
 
 /// The reads at the copies of one store after the warm-up, which can be added over replications in any order.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub(crate) struct StoreReads {
+pub struct StoreReads {
     reads: u64,
     behind: Histogram,
 }

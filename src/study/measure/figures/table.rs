@@ -2,10 +2,9 @@
 
 use super::ModelParts;
 use super::times::Statistic;
-use crate::measure::key::Figure;
-use crate::measure::metrics::{Better, Unit};
-use crate::measure::observed::{Observed, per};
-use crate::record;
+use crate::key::Figure;
+use crate::metrics::{Better, Unit};
+use crate::observed::{Observed, per};
 use serde_json::{Value as Json, json};
 use std::fmt;
 
@@ -46,7 +45,7 @@ pub struct Row {
     /// Whether it grows with the measured time.
     pub(super) is_total: bool,
     /// Whether it measures a cascade or a recovery.
-    pub(crate) is_of_cascade: bool,
+    pub is_of_cascade: bool,
     /// If it belongs to a distribution of times: which part.
     pub(crate) statistic: Option<Statistic>,
     pub(super) value: Getter,
@@ -163,7 +162,7 @@ impl Row {
         only.is_none_or(|only| (only.is_there)(parts, number))
     }
 
-    pub(crate) fn is_metric(&self) -> bool {
+    pub fn is_metric(&self) -> bool {
         !matches!(
             self.aggregation,
             Aggregation::Label(..) | Aggregation::Highest
@@ -175,7 +174,7 @@ impl Row {
     }
 
     /// The value in one replication; `None` where nothing was measured.
-    pub(crate) fn value(&self, observed: &Observed, number: usize) -> Option<f64> {
+    pub fn value(&self, observed: &Observed, number: usize) -> Option<f64> {
         (self.value)(observed, number)
     }
 
@@ -196,7 +195,7 @@ impl Row {
         }
     }
 
-    pub(crate) fn is_weighted(&self) -> bool {
+    pub fn is_weighted(&self) -> bool {
         self.cases.is_some() || self.is_share()
     }
 
@@ -219,7 +218,7 @@ impl Row {
     }
 
     /// Whether its metric is a share of counted cases.
-    pub(crate) fn is_share(&self) -> bool {
+    pub fn is_share(&self) -> bool {
         self.denominator.is_some()
     }
 

@@ -2,8 +2,8 @@
 
 use super::times::{Statistic, Times};
 use super::{ComponentKind, Row, Table};
-use crate::measure::metrics::Better::{Less, Neither};
-use crate::measure::metrics::Unit::Ratio;
+use crate::metrics::Better::{Less, Neither};
+use crate::metrics::Unit::Ratio;
 use clock::Duration;
 use cluster::{KeyCounts, MessageFact};
 use model::Model;
@@ -15,14 +15,14 @@ const DOWN: f64 = 0.25;
 
 /// Shares of the keys of a workload that had a request, in one replication.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(crate) struct HurtKeys {
+pub struct HurtKeys {
     hurt: f64,
     down: f64,
 }
 
 impl HurtKeys {
     /// `objective` is the availability that the workload is promised.
-    pub(crate) fn of(counts: &KeyCounts, objective: Option<f64>) -> Self {
+    pub fn of(counts: &KeyCounts, objective: Option<f64>) -> Self {
         let below = |least: f64| {
             let keys = counts.failing.iter();
             let below = keys

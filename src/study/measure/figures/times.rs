@@ -1,20 +1,20 @@
 //! The figures of a distribution of times: the same ones wherever times are measured.
 
-use crate::measure::observed::per;
+use crate::observed::per;
 use clock::Duration;
 use model::{LatencyQuantile, Model};
 use stats::Histogram;
 
 /// A distribution of times, in milliseconds.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(crate) struct Times {
-    pub(crate) count: u64,
+pub struct Times {
+    pub count: u64,
     pub(crate) total: f64,
-    pub(crate) mean: f64,
+    pub mean: f64,
     pub(crate) standard_deviation: f64,
     pub(crate) min: f64,
     pub(crate) quantiles: [f64; LatencyQuantile::ALL.len()],
-    pub(crate) max: f64,
+    pub max: f64,
 }
 
 /// A figure of a distribution.
@@ -47,7 +47,7 @@ impl Statistic {
 
     /// The median.
     pub const P50: Self = Self::Quantile(LatencyQuantile::P50);
-    pub(crate) const P95: Self = Self::Quantile(LatencyQuantile::P95);
+    pub const P95: Self = Self::Quantile(LatencyQuantile::P95);
     /// The 99th percentile.
     pub const P99: Self = Self::Quantile(LatencyQuantile::P99);
 
@@ -121,7 +121,7 @@ pub(crate) fn above_slo(
 }
 
 /// Converts nanoseconds to milliseconds.
-pub(crate) fn millis(ns: u64) -> f64 {
+pub fn millis(ns: u64) -> f64 {
     ns as f64 / 1e6
 }
 

@@ -4,18 +4,18 @@
 
 use super::times::{Statistic, Times, millis};
 use super::{ComponentKind, Table, named};
-use crate::measure::growth::Growth;
-use crate::measure::metrics::Better::{Less, More, Neither};
-use crate::measure::metrics::Unit::{Count, Milliseconds, Ratio};
-use crate::measure::observed::per;
-use crate::record::Value;
+use crate::growth::Growth;
+use crate::metrics::Better::{Less, More, Neither};
+use crate::metrics::Unit::{Count, Milliseconds, Ratio};
+use crate::observed::per;
 use clock::{Duration, Instant};
 use cluster::{OverdueTransactions, TransactionFact, UnfinishedTransaction};
+use record::Value;
 use stats::Histogram;
 
 /// Counts the events of the transactions of one step.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub(crate) struct TransactionRecorder {
+pub struct TransactionRecorder {
     pub(crate) counts: TransactionCounts,
     /// From the start of the run: those that have aborted, and those of them that have nothing left to undo.
     pub(crate) aborts: (u64, u64),
@@ -59,7 +59,7 @@ impl TransactionCounts {
 impl TransactionRecorder {
     /// An event of a transaction that counts.
     #[inline(always)]
-    pub(crate) fn count(&mut self, now: Instant, started: Instant, fact: TransactionFact) {
+    pub fn count(&mut self, now: Instant, started: Instant, fact: TransactionFact) {
         let counts = &mut self.counts;
         match fact {
             TransactionFact::Started => counts.started += 1,
@@ -101,7 +101,7 @@ impl TransactionRecorder {
         self.growth.read(aborted.saturating_sub(finished), aborted);
     }
 
-    pub(crate) fn finish(&self) -> Transaction {
+    pub fn finish(&self) -> Transaction {
         let has_ended = self.counts.in_flight() < self.counts.started;
         let longest_doubt = self
             .doubt
@@ -127,7 +127,7 @@ impl TransactionRecorder {
 
 /// The transactions of one step in one replication.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(crate) struct Transaction {
+pub struct Transaction {
     counts: TransactionCounts,
     overdue: OverdueTransactions,
     growth: f64,
@@ -140,7 +140,7 @@ pub(crate) struct Transaction {
     longest_half_done: Option<f64>,
 }
 
-pub(super) fn kind() -> ComponentKind {
+pub fn kind() -> ComponentKind {
     let mut t = Table::<Transaction>::new(|observed, step| observed.transactions.get(step));
     t.label("protocol", "string", |parts, _, step| {
         Some(Value::Word(parts.transactions[step].protocol.into()))
@@ -225,67 +225,5 @@ pub(super) fn kind() -> ComponentKind {
         about: "The transactions of one step that began after the warm-up",
         rows: t.finish(),
         names: |parts| named(parts.transactions.iter().map(|step| &step.name)),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::measure::metrics::Unit;
-    use crate::measure::observed::Observed;
-
-    fn heard(facts: &[(u64, u64, TransactionFact)]) -> Transaction {
-        let mut all = TransactionRecorder::default();
-        let at = |ms: u64| Instant::ZERO + Duration::from_millis(ms);
-        for &(now, started, fact) in facts {
-            all.count(at(now), at(started), fact);
-        }
-        all.finish()
-    }
-
-    #[test]
-    fn figures_by_hand() {
-        use TransactionFact::*;
-        let ms = Duration::from_millis;
-        let heard = heard(&[
-            (1, 1, Started),
-            (1, 1, Message),
-            (2, 2, Started),
-            (5, 1, Prepared),
-            (5, 2, Prepared),
-            (8, 1, Ended { committed: true }),
-            (9, 1, InDoubt(ms(4))),
-            (9, 1, Locked(ms(7))),
-            (9, 1, Locked(ms(3))),
-            (10, 2, Ended { committed: false }),
-            (11, 11, Started),
-            (12, 11, Lost),
-        ]);
-        let observed = Observed {
-            transactions: vec![heard],
-            ..Observed::default()
-        };
-        let value = |key| kind().value(&observed, key);
-        assert_eq!(value("commit_rate"), Some(0.5));
-        assert_eq!(value("latency_ms.mean"), Some(7.0));
-        assert_eq!(value("in_doubt_ms.mean"), Some(4.0));
-        assert_eq!(value("lock_ms.mean"), Some(5.0));
-        // One participant that voted does not know the outcome.
-        assert_eq!(value("in_doubt"), Some(1.0));
-        assert_eq!(value("messages"), Some(1.0));
-        assert_eq!((value("started"), value("lost")), (Some(3.0), Some(1.0)));
-    }
-
-    #[test]
-    fn what_did_not_happen_has_no_figures() {
-        let observed = Observed {
-            transactions: vec![heard(&[(1, 1, TransactionFact::Started)])],
-            ..Observed::default()
-        };
-        for row in kind().rows.iter().filter(|row| row.is_metric()) {
-            let measured = row.value(&observed, 0).is_some();
-            let is_count = row.unit == Unit::Count || row.is_share();
-            assert_eq!(measured, is_count, "{row:?}");
-        }
     }
 }

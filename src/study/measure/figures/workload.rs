@@ -3,25 +3,25 @@
 use super::call::CallCounts;
 use super::times::{AboveSlo, Statistic, Times};
 use super::{ComponentKind, ModelParts, Table, named, tenants};
-use crate::measure::key::Figure;
-use crate::measure::lost_work::tail_limit;
-use crate::measure::metrics::Better::{Less, More, Neither};
-use crate::measure::metrics::Unit::{PerSecond, Ratio};
-use crate::measure::observed::per;
-use crate::measure::sample::RestOfPeriod;
-use crate::measure::unsent::Unsent;
+use crate::key::Figure;
+use crate::lost_work::tail_limit;
+use crate::metrics::Better::{Less, More, Neither};
+use crate::metrics::Unit::{PerSecond, Ratio};
+use crate::observed::per;
+use crate::sample::RestOfPeriod;
+use crate::unsent::Unsent;
 use model::{Model, Source};
 
 /// A workload in one replication, or in a part of it.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(crate) struct Workload {
-    pub(crate) fates: Fates,
+pub struct Workload {
+    pub fates: Fates,
     /// The latencies of successful requests, with the ages of the unanswered ones.
-    pub(crate) latency: Option<Times>,
+    pub latency: Option<Times>,
     pub(crate) above_slo: AboveSlo,
     /// With `slo.period`: the rest of that period, if it differs from the run.
     pub(crate) rest: Option<RestOfPeriod>,
-    pub(crate) growth: f64,
+    pub growth: f64,
     /// Only for users who wait for their answers.
     pub(crate) hanging: Option<f64>,
     pub(crate) seconds: f64,
@@ -29,13 +29,13 @@ pub(crate) struct Workload {
 
 /// What has become of the requests of a workload.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
-pub(crate) struct Fates {
+pub struct Fates {
     /// They are the calls of its own edge.
     pub(crate) requests: CallCounts,
     /// Those that were in flight at the end of the run.
     pub(crate) followed: u64,
     /// Those that have not ended while they were followed.
-    pub(crate) unanswered: u64,
+    pub unanswered: u64,
     /// The same including those of the warm-up.
     pub(crate) hanging: u64,
     /// The successes that are too late to count as served. They are not counted in a part of a replication.
@@ -53,7 +53,7 @@ impl Fates {
     }
 
     /// The requests that were not served in time, and all requests.
-    pub(crate) fn lost_work(&self) -> (u64, u64) {
+    pub fn lost_work(&self) -> (u64, u64) {
         let all = self.judged() + self.unsent.late;
         (all - self.requests.succeeded() + self.late, all)
     }
@@ -208,52 +208,4 @@ fn error_budgets(t: &mut Table<Workload>) {
 /// The latency above which a response misses its SLO.
 pub(crate) fn late_ns(model: &Model, workload: usize) -> u64 {
     tail_limit(&model.slo.of_workload(workload).latency).map_or(u64::MAX, |limit| limit.as_nanos())
-}
-
-#[cfg(test)]
-mod tests {
-    use crate::{Options, Progress, run, testing};
-
-    #[test]
-    fn the_spread_of_latencies_is_their_standard_deviation() {
-        let model = testing::model(
-            "
-name: spread
-run: {duration: 1s}
-services: {s: {workers: 1, endpoints: {e: [{compute: 10ms}]}}}
-workloads: {w: {target: s.e, batch: {size: 2, at: 100ms}}}
-",
-        );
-        let record = run(&model, &Options::default(), &Progress::new()).unwrap();
-        // One waits for the other: 10 and 20 ms, each 5 away from the mean. Buckets are 0.1 % wide.
-        let spread = record.workloads["w"].mean("latency_ms.sd").unwrap();
-        assert!((spread - 5.0).abs() < 0.02, "{spread}");
-    }
-
-    /// 6,000 requests in 60 s, of which 20 % fail: as much as 12 s of outage. The standard error of the share is
-    /// √(0.2 × 0.8 ÷ 6,000) = 0.005, or 0.31 s. With `optional`, the same requests get a degraded answer.
-    #[test]
-    fn the_used_error_budget_is_a_metric() {
-        for (optional, at, name) in [
-            (false, 0, "u.error_budget_used"),
-            (true, 1, "u.degraded_budget_used"),
-        ] {
-            let model = testing::model(&format!(
-                "
-run: {{duration: 60s, warmup: 0s, replications: 1}}
-slo: {{availability: 99%, degraded: 1%, period: 24h}}
-services:
-  app: {{workers: 9, endpoints: {{get: [{{call: db.get, optional: {optional}}}]}}}}
-  db: {{workers: 9, endpoints: {{get: [{{fail: 20%}}]}}}}
-workloads: {{u: {{target: app.get, arrivals: {{deterministic: {{rate: 100/s}}}}}}}}
-"
-            ));
-            let record = run(&model, &Options::default(), &Progress::new()).unwrap();
-            let used_s = record.metrics[name].mean.unwrap() / 1e3;
-            assert!((used_s - 12.0).abs() < 4.0 * 0.31, "{name}: {used_s}");
-            assert!((record.slo[at].budget.unwrap().used_s - used_s).abs() < 1e-9);
-            // A section of the run uses less than the whole run.
-            assert!(!record.within_run.unwrap().metrics.contains_key(name));
-        }
-    }
 }

@@ -1,11 +1,11 @@
 //! Why a verdict is unclear, and what would settle it.
 
 use super::{Criterion, Objective};
-use crate::measure::key::Figure;
-use crate::measure::metrics::{Basis, Unit};
-use crate::measure::observed::per;
-use crate::measure::sample::{Bounds, ENOUGH_STRIKES, ERROR, Recurring, Sample, Tally};
-use crate::record::{Doubt, Withheld};
+use crate::key::Figure;
+use crate::metrics::{Basis, Unit};
+use crate::observed::per;
+use crate::sample::{Bounds, ENOUGH_STRIKES, ERROR, Recurring, Sample, Tally};
+use record::{Doubt, Withheld};
 use stats::student_t_quantile;
 
 /// Advice asks for this many times the least that could do, so that chance does not spoil it.
@@ -19,7 +19,7 @@ pub(super) const UNFINISHED: &str = "the run did not finish";
 pub(super) const NO_REQUESTS: &str = "no request was made in the measured time";
 pub(super) const NO_MESSAGES: &str = "no message was published in the measured time";
 pub(super) const AFTERMATH: &str = "the run cannot tell how many failures go on outside of its incidents; try a longer `run.duration` or more runs";
-pub(crate) const NOT_STEADY: &str = "a longer run may be worse";
+pub const NOT_STEADY: &str = "a longer run may be worse";
 
 /// For an objective whose bounds are on both sides of its limit, or that a fault has not put to the test.
 pub(super) fn doubt(criterion: &Criterion, sample: &Sample<'_>, bounds: &Bounds) -> String {
@@ -151,7 +151,7 @@ pub(super) fn overspent(objective: &Objective, sample: &Sample<'_>, value: f64) 
 }
 
 /// What is said of a limit that a search has set itself.
-pub(crate) fn default_limit(limit: &Objective) -> Doubt {
+pub fn default_limit(limit: &Objective) -> Doubt {
     Doubt::DefaultLimit {
         metric: limit.metric(),
         key: format!("slo.{}", limit.objective),
@@ -159,7 +159,7 @@ pub(crate) fn default_limit(limit: &Objective) -> Doubt {
 }
 
 /// `the fault "crash db" never struck; …`.
-pub(crate) fn seldom(fault: &Recurring, tally: &Tally) -> String {
+pub fn seldom(fault: &Recurring, tally: &Tally) -> String {
     let struck = match fault.strikes.count {
         0 => "never struck".to_owned(),
         1 => "struck only once".to_owned(),

@@ -14,12 +14,12 @@ use super::doubt::{
     overspent,
 };
 use super::judgement::{Judged, Judgement, WORST};
-use crate::measure::key::{Figure, Kind, MetricKey};
-use crate::measure::metrics::Metrics;
-use crate::measure::objectives::{Objective, objectives_of};
-use crate::measure::sample::{Bounds, ERROR, Sample};
-use crate::record::{Doubt, Estimate, Harm, Verdict, Withheld};
+use crate::key::{Figure, Kind, MetricKey};
+use crate::metrics::Metrics;
+use crate::objectives::{Objective, objectives_of};
+use crate::sample::{Bounds, ERROR, Sample};
 use model::Model;
+use record::{Doubt, Estimate, Harm, Verdict, Withheld};
 
 /// A stable backlog seems to grow now and then: by less than this share on average, or in fewer of the replications.
 const BY_CHANCE: f64 = 0.001;
@@ -34,19 +34,19 @@ const FLATTERED_MARGIN: f64 = -0.05;
 
 /// The objectives of a model, then the implied ones.
 #[derive(Clone, Debug)]
-pub(crate) struct Objectives(Vec<Criterion>);
+pub struct Objectives(Vec<Criterion>);
 
 /// An objective, as replications are judged by it.
 #[derive(Clone, Debug)]
-pub(crate) struct Criterion {
-    pub(crate) objective: Objective,
-    pub(crate) is_implied: bool,
+pub struct Criterion {
+    pub objective: Objective,
+    pub is_implied: bool,
     /// The position of its metric in a replication.
     pub(super) at: usize,
 }
 
 impl Objectives {
-    pub(crate) fn of(model: &Model, metrics: &Metrics) -> Self {
+    pub fn of(model: &Model, metrics: &Metrics) -> Self {
         let stated = objectives_of(model).into_iter().filter_map(|objective| {
             Some(Criterion {
                 at: metrics.position(objective.key())?,
@@ -70,7 +70,7 @@ impl Objectives {
     }
 
     /// Adds further implied objectives, which replace those of the same metrics. The limit of a harm also replaces a stated one.
-    pub(crate) fn and(mut self, more: &[Objective], metrics: &Metrics) -> Self {
+    pub fn and(mut self, more: &[Objective], metrics: &Metrics) -> Self {
         for objective in more {
             if let Some(at) = metrics.position(objective.key()) {
                 let stated = self.0.iter_mut().find(|it| !it.is_implied && it.at == at);
@@ -108,7 +108,7 @@ impl Objectives {
     }
 
     /// `None` without objectives and without harm.
-    pub(crate) fn compliance(&self, sample: &Sample<'_>, is_finished: bool) -> Option<Compliance> {
+    pub fn compliance(&self, sample: &Sample<'_>, is_finished: bool) -> Option<Compliance> {
         let (criteria, objectives): (Vec<_>, Vec<_>) = self
             .shown(sample, is_finished)
             .into_iter()
@@ -123,7 +123,7 @@ impl Objectives {
 
     /// Judges a setting of a search, so that a wrong verdict has at most this probability: the stated objectives share
     /// that of a wrong miss (Bonferroni).
-    pub(crate) fn judge(&self, sample: &Sample<'_>, is_finished: bool, error: f64) -> Judgement {
+    pub fn judge(&self, sample: &Sample<'_>, is_finished: bool, error: f64) -> Judgement {
         let stated = self.0.iter().filter(|it| !it.is_implied).count();
         let mut each = self.each(sample, error, error / stated.max(1) as f64);
         // Searches go by the means where a verdict is unclear, and these leave out what did not happen.
@@ -161,7 +161,7 @@ impl Objectives {
 }
 
 impl Criterion {
-    fn implied(objective: Objective, at: usize) -> Self {
+    pub fn implied(objective: Objective, at: usize) -> Self {
         Self {
             is_implied: true,
             objective,
@@ -175,7 +175,7 @@ impl Criterion {
     }
 
     /// Whether a value is good enough.
-    pub(super) fn is_met(&self, value: f64) -> bool {
+    pub fn is_met(&self, value: f64) -> bool {
         self.objective.margin(value) >= 0.0
     }
 
@@ -291,7 +291,7 @@ impl Criterion {
 
 impl Objective {
     /// Above zero if a value is better than the limit: 1 for no latency at all, or no failure.
-    pub(crate) fn margin(&self, value: f64) -> f64 {
+    pub fn margin(&self, value: f64) -> f64 {
         let limit = self.target;
         if self.is_least() {
             (value - limit) / if limit < 1.0 { 1.0 - limit } else { 1.0 }
@@ -311,45 +311,4 @@ impl Objective {
 fn is_kept_waiting(sample: &Sample<'_>, workload: MetricKey<'_>) -> bool {
     let is_there = |figure| sample.mean(workload.with(figure)) > Some(0.0);
     is_there(Figure::Issued) || is_there(Figure::Hanging)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::measure::metrics::Unit;
-
-    fn criterion(objective: &str, target: f64, unit: Unit) -> Criterion {
-        let mut objective = Objective::share("users", objective, target);
-        objective.unit = unit;
-        Criterion {
-            is_implied: false,
-            ..Criterion::implied(objective, 0)
-        }
-    }
-
-    #[test]
-    fn all_are_to_be_met_and_one_is_enough_to_miss() {
-        use Verdict::{Met, Missed, Unclear};
-        assert_eq!(Verdict::weakest([Met, Met]), Some(Met));
-        assert_eq!(Verdict::weakest([Met, Unclear]), Some(Unclear));
-        assert_eq!(Verdict::weakest([Unclear, Missed, Met]), Some(Missed));
-        assert_eq!(Verdict::weakest([]), None);
-    }
-
-    /// An upper limit of a ratio, such as that of `degraded`, is missed above it.
-    #[test]
-    fn a_ratio_has_an_upper_limit_unless_it_is_an_availability() {
-        let degraded = |target| criterion("degraded", target, Unit::Ratio);
-        assert!(degraded(0.01).is_met(0.005) && !degraded(0.01).is_met(0.015));
-        assert!(degraded(0.0).is_met(0.0) && !degraded(0.0).is_met(0.001));
-        assert!(criterion("availability", 0.99, Unit::Ratio).is_met(0.995));
-    }
-
-    #[test]
-    fn margins_are_shares_of_what_the_target_leaves() {
-        let availability = criterion("availability", 0.99, Unit::Ratio);
-        assert!((availability.objective.margin(0.995) - 0.5).abs() < 1e-9);
-        let latency = criterion("latency.p99", 50.0, Unit::Milliseconds);
-        assert!((latency.objective.margin(40.0) - 0.2).abs() < 1e-9);
-    }
 }

@@ -1,60 +1,60 @@
 //! What the judge says of one setting of a search, and what searches read from that.
 
 use super::compliance::ObjectiveVerdict;
-use crate::record::{Doubt, Harm, Verdict};
+use record::{Doubt, Harm, Verdict};
 
 /// The margin of an objective of which nothing was measured because no request was answered.
-pub(crate) const WORST: f64 = -1e6;
+pub const WORST: f64 = -1e6;
 
 /// All objectives of a setting, with the implied ones.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Judgement {
-    pub(crate) verdict: Verdict,
+pub struct Judgement {
+    pub verdict: Verdict,
     /// In the order of the objectives.
-    pub(crate) each: Vec<Judged>,
+    pub each: Vec<Judged>,
     /// A setting that drives a replication into a limit of the simulator meets nothing.
     is_finished: bool,
 }
 
 /// One objective.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Judged {
-    pub(crate) one: ObjectiveVerdict,
+pub struct Judged {
+    pub one: ObjectiveVerdict,
     /// The share of what it allows that is left; below 0 if the estimate misses it.
-    pub(crate) margin: f64,
-    pub(crate) is_implied: bool,
+    pub margin: f64,
+    pub is_implied: bool,
 }
 
 impl Judged {
-    pub(crate) fn is_shown(&self) -> bool {
+    pub fn is_shown(&self) -> bool {
         !self.is_implied || self.one.verdict != Verdict::Met
     }
 
     /// Makes its verdict unclear for this reason.
-    pub(crate) fn doubt(&mut self, why: String) {
+    pub fn doubt(&mut self, why: String) {
         (self.one.verdict, self.one.doubt) = (Verdict::Unclear, Some(Doubt::Unsettled(why)));
     }
 
     /// Whether it is a limit that the search has set itself.
-    pub(crate) fn is_limit(&self) -> bool {
+    pub fn is_limit(&self) -> bool {
         self.is_implied && self.one.objective.harm().is_none()
     }
 
     /// Whether it has had no traffic to be judged by.
-    pub(crate) fn is_idle(&self) -> bool {
+    pub fn is_idle(&self) -> bool {
         self.one.value.mean.is_none() && self.one.verdict == Verdict::Unclear
     }
 }
 
 impl Judgement {
     /// The judgement of a setting that has not been run.
-    pub(crate) const NONE: Self = Self {
+    pub const NONE: Self = Self {
         verdict: Verdict::Unclear,
         each: Vec::new(),
         is_finished: true,
     };
 
-    pub(crate) fn of(each: Vec<Judged>, is_finished: bool) -> Self {
+    pub fn of(each: Vec<Judged>, is_finished: bool) -> Self {
         let cut = (!is_finished).then_some(Verdict::Missed);
         let verdicts = each.iter().map(|it| it.one.verdict).chain(cut);
         Self {
@@ -65,13 +65,13 @@ impl Judgement {
     }
 
     /// The judgement of only some objectives.
-    pub(crate) fn only(&self, counts: impl Fn(&Judged) -> bool) -> Self {
+    pub fn only(&self, counts: impl Fn(&Judged) -> bool) -> Self {
         let each = self.each.iter().filter(|it| counts(it)).cloned();
         Self::of(each.collect(), self.is_finished)
     }
 
     /// Each objective of a `changed` setting, after the same of this one.
-    pub(crate) fn beside<'a>(
+    pub fn beside<'a>(
         &'a self,
         changed: &'a Self,
     ) -> impl Iterator<Item = (&'a Judged, &'a Judged)> {
@@ -90,21 +90,21 @@ impl Judgement {
     }
 
     /// The smallest margin.
-    pub(crate) fn margin(&self) -> f64 {
+    pub fn margin(&self) -> f64 {
         self.margins().fold(1.0, f64::min)
     }
 
     /// By the means where the verdict is unclear.
-    pub(crate) fn holds(&self) -> bool {
+    pub fn holds(&self) -> bool {
         self.verdict != Verdict::Missed && self.margin() >= 0.0
     }
 
-    pub(crate) fn is_met(&self) -> bool {
+    pub fn is_met(&self) -> bool {
         self.verdict == Verdict::Met
     }
 
     /// Whether each objective is met, or has at least this margin.
-    pub(crate) fn is_met_or_has(&self, margin: f64) -> bool {
+    pub fn is_met_or_has(&self, margin: f64) -> bool {
         self.is_finished
             && self
                 .each
@@ -113,13 +113,13 @@ impl Judgement {
     }
 
     /// How far all objectives together are from being met, in logarithms of their margins. It guides searches, and does not rank.
-    pub(crate) fn gap(&self) -> f64 {
+    pub fn gap(&self) -> f64 {
         let each = self.margins().map(|it| libm::log1p(-it.min(0.0)));
         each.sum::<f64>().abs()
     }
 
     /// How far the objectives are from being met; 0 only if they hold.
-    pub(crate) fn harm(&self) -> f64 {
+    pub fn harm(&self) -> f64 {
         if self.holds() {
             0.0
         } else {
@@ -129,7 +129,7 @@ impl Judgement {
 
     /// The objectives that readers see, the worst first. Missed SLOs come before the limits of a search, and
     /// these before a backlog that grows.
-    pub(crate) fn shown(&self) -> Vec<ObjectiveVerdict> {
+    pub fn shown(&self) -> Vec<ObjectiveVerdict> {
         let mut shown = Vec::from_iter(self.each.iter().filter(|it| it.is_shown()));
         let order = |it: &Judged| match it.one.objective.harm() {
             Some(Harm::Growth) => -f64::MIN_POSITIVE,

@@ -2,14 +2,14 @@
 
 use super::Recorder;
 use super::marks::begun;
-use crate::measure::figures::bulkhead::BulkheadCounts;
-use crate::measure::figures::call::CallCounts;
-use crate::measure::figures::limit::LimitWindow;
-use crate::measure::figures::node::NodeUse;
-use crate::measure::figures::service::ServiceTotals;
-use crate::measure::growth::Growth;
-use crate::measure::sections::Totals;
-use crate::measure::windows::{EdgeWindow, QUANTILES, WorkloadWindow};
+use crate::figures::bulkhead::BulkheadCounts;
+use crate::figures::call::CallCounts;
+use crate::figures::limit::LimitWindow;
+use crate::figures::node::NodeUse;
+use crate::figures::service::ServiceTotals;
+use crate::growth::Growth;
+use crate::sections::Totals;
+use crate::windows::{EdgeWindow, QUANTILES, WorkloadWindow};
 use clock::Instant;
 use cluster::{Counters, Latencies};
 use stats::{Histogram, SparseHistogram};

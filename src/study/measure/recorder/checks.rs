@@ -1,6 +1,6 @@
 //! How often a replication checks whether it should stop, and reports its progress. Results do not depend on it.
 
-use crate::measure::schedule::Schedule;
+use crate::schedule::Schedule;
 use clock::{Duration, Instant};
 use cluster::Counters;
 

@@ -1,7 +1,7 @@
 //! Totals at earlier moments, whose difference to later ones is what a window or the time after the warm-up has.
 
-use crate::measure::figures::service::ServiceTotals;
-use crate::measure::windows::EdgeWindow;
+use crate::figures::service::ServiceTotals;
+use crate::windows::EdgeWindow;
 use cluster::{CallCounters, Counters};
 
 /// What had begun before the last instant of a run. The last window ends there, as the others end before the next one:

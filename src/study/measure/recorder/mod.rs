@@ -16,29 +16,29 @@ mod observer;
 mod steps;
 
 use super::figures::workload::{Fates, late_ns};
-use crate::measure::causes::CauseRecorder;
-use crate::measure::fault_log::FaultLog;
-use crate::measure::figures::batch::Batches;
-use crate::measure::figures::bulkhead::BulkheadCounts;
-use crate::measure::figures::busiest::BusiestRecorder;
-use crate::measure::figures::call::CallCounts;
-use crate::measure::figures::census::Census;
-use crate::measure::figures::deployment::{Deployment, changes};
-use crate::measure::figures::discovery::DiscoveryRecorder;
-use crate::measure::figures::group::GroupRecorder;
-use crate::measure::figures::node::NodeUse;
-use crate::measure::figures::queue::QueueRecorder;
-use crate::measure::figures::service::{Extremes, ServiceSize, ServiceTotals};
-use crate::measure::figures::store::StoreReads;
-use crate::measure::figures::tenants::MessageRecorder;
-use crate::measure::figures::times::Times;
-use crate::measure::figures::transaction::TransactionRecorder;
-use crate::measure::growth::Growth;
-use crate::measure::lost_work::request_limit;
-use crate::measure::observed::{Observed, Pooled};
-use crate::measure::schedule::Schedule;
-use crate::measure::sections::Sections;
-use crate::measure::windows::{Windowed, Windows, busiest};
+use crate::causes::CauseRecorder;
+use crate::fault_log::FaultLog;
+use crate::figures::batch::Batches;
+use crate::figures::bulkhead::BulkheadCounts;
+use crate::figures::busiest::BusiestRecorder;
+use crate::figures::call::CallCounts;
+use crate::figures::census::Census;
+use crate::figures::deployment::{Deployment, changes};
+use crate::figures::discovery::DiscoveryRecorder;
+use crate::figures::group::GroupRecorder;
+use crate::figures::node::NodeUse;
+use crate::figures::queue::QueueRecorder;
+use crate::figures::service::{Extremes, ServiceSize, ServiceTotals};
+use crate::figures::store::StoreReads;
+use crate::figures::tenants::MessageRecorder;
+use crate::figures::times::Times;
+use crate::figures::transaction::TransactionRecorder;
+use crate::growth::Growth;
+use crate::lost_work::request_limit;
+use crate::observed::{Observed, Pooled};
+use crate::schedule::Schedule;
+use crate::sections::Sections;
+use crate::windows::{Windowed, Windows, busiest};
 use checks::Checks;
 use clock::{Duration, Instant};
 use cluster::{Counters, World};
@@ -49,7 +49,7 @@ use std::collections::BTreeMap;
 use steps::StepRecorder;
 
 /// Hears how far a replication has come, and can stop it.
-pub(crate) trait Watcher {
+pub trait Watcher {
     /// Adds simulated time.
     fn advance(&self, time: Duration);
     fn is_stopped(&self) -> bool;
@@ -62,7 +62,7 @@ pub(crate) trait Watcher {
 }
 
 /// Counts the events of one replication.
-pub(crate) struct Recorder<'a> {
+pub struct Recorder<'a> {
     schedule: Schedule,
     windowed: Windowed,
     /// Whether edges have windows: those of bulkheads are among them.
@@ -123,21 +123,21 @@ pub(crate) struct Recorder<'a> {
     before_end: Option<Starts>,
     checks: Checks,
     /// Is asked after each window whether the run may end, and its last answer.
-    pub(crate) until: Option<&'a dyn Fn(&Windows) -> bool>,
-    pub(crate) has_seen_enough: bool,
+    pub until: Option<&'a dyn Fn(&Windows) -> bool>,
+    pub has_seen_enough: bool,
 }
 
 /// What was measured in one replication. [`Observed::split`] adds the counts that need the model to `observed`.
-pub(crate) struct Measured {
-    pub(crate) observed: Observed,
-    pub(crate) pooled: Pooled,
+pub struct Measured {
+    pub observed: Observed,
+    pub pooled: Pooled,
     pub(crate) windowed: Windowed,
-    pub(crate) edges: Vec<CallCounts>,
+    pub edges: Vec<CallCounts>,
     /// By edge.
     pub(crate) bulkheads: Vec<BulkheadCounts>,
     /// By pool of connections.
     pub(crate) pools: Vec<BulkheadCounts>,
-    pub(crate) services: Vec<(ServiceTotals, Extremes)>,
+    pub services: Vec<(ServiceTotals, Extremes)>,
     pub(crate) nodes: Vec<NodeUse>,
     /// By workload: how its requests in flight still grow.
     pub(crate) growth: Vec<f64>,
@@ -148,12 +148,12 @@ pub(crate) struct Measured {
     pub(crate) queues: Box<[QueueRecorder]>,
     pub(crate) queue_workloads: MessageRecorder,
     /// Only if they were requested.
-    pub(crate) causes: Option<CauseRecorder>,
+    pub causes: Option<CauseRecorder>,
 }
 
 impl<'a> Recorder<'a> {
     /// For a world of this model.
-    pub(crate) fn of(
+    pub fn of(
         model: &Model,
         world: &World,
         schedule: Schedule,
@@ -219,7 +219,7 @@ impl<'a> Recorder<'a> {
 
     /// For a world with this many workloads, services and transaction steps. `edges` says for each edge whether
     /// it has circuit breakers.
-    fn new(
+    pub fn new(
         schedule: Schedule,
         windowed: Windowed,
         [workloads, services, transactions]: [usize; 3],
@@ -268,19 +268,19 @@ impl<'a> Recorder<'a> {
     }
 
     /// Records why requests failed.
-    pub(crate) fn with_causes(mut self) -> Self {
+    pub fn with_causes(mut self) -> Self {
         self.causes = Some(CauseRecorder::default());
         self
     }
 
     /// Divides the replication into sections, for an interval within it.
-    pub(crate) fn in_sections(mut self) -> Self {
+    pub fn in_sections(mut self) -> Self {
         self.sections = Sections::of(&self.schedule, self.latencies.len());
         self
     }
 
     /// The run has ended: counts what is left in queues, and the transactions that are not done.
-    pub(crate) fn count_unfinished(&mut self, end: Instant, world: &World) {
+    pub fn count_unfinished(&mut self, end: Instant, world: &World) {
         let warmup_end = self.schedule.warmup_end;
         for (at, queue) in self.queues.iter_mut().enumerate() {
             queue.truncated = world.truncated_messages(at);
@@ -313,7 +313,7 @@ impl<'a> Recorder<'a> {
     }
 
     /// Closes the last window at the end of the run, and returns the measurements.
-    pub(crate) fn finish(mut self, end: Instant, counters: &mut Counters) -> Measured {
+    pub fn finish(mut self, end: Instant, counters: &mut Counters) -> Measured {
         self.pass(end, counters);
         if self.window_start < end && !self.has_seen_enough {
             self.close_window(end, counters);
@@ -468,6 +468,3 @@ impl<'a> Recorder<'a> {
         services
     }
 }
-
-#[cfg(test)]
-mod tests;

@@ -1,11 +1,11 @@
 //! Counts requests and messages in the [`Steps`] that follow each scheduled event.
 
-use crate::measure::cascade::as_requests;
-use crate::measure::counters::{Counter, succeeded};
-use crate::measure::figures::queue::{QueueRecorder, QueueTotals};
-use crate::measure::recovery::{Health, Steps};
-use crate::measure::schedule::{Schedule, window_length};
-use crate::measure::windows::{QUANTILES, Windows, WorkloadWindow};
+use crate::cascade::as_requests;
+use crate::counters::{Counter, succeeded};
+use crate::figures::queue::{QueueRecorder, QueueTotals};
+use crate::recovery::{Health, Steps};
+use crate::schedule::{Schedule, window_length};
+use crate::windows::{QUANTILES, Windows, WorkloadWindow};
 use clock::{Duration, Instant};
 use cluster::{Counters, Latencies};
 use model::{Model, timeline};

@@ -3,8 +3,8 @@
 //! The model says for which share of the time such a fault is active. What it does to requests is only known from the
 //! times that it struck.
 
-use crate::measure::fault_log::Strikes;
-use crate::measure::observed::Observed;
+use crate::fault_log::Strikes;
+use crate::observed::Observed;
 use model::{Model, Occurrence, ServiceId, Step};
 
 /// What did not happen in some episodes may still happen in this many of them (the rule of three).
@@ -23,7 +23,7 @@ const AFTERMATH: f64 = 2.0;
 
 /// A fault with `mtbf` and `mttr`.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Recurring {
+pub struct Recurring {
     /// Its position among the faults of the model.
     pub(super) number: usize,
     pub(crate) label: String,

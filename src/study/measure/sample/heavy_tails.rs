@@ -1,7 +1,7 @@
 //! Times of steps whose rare, long values decide the mean latency. Runs without one of these agree with each other, and
 //! are all too low.
 
-use crate::measure::topology::steps;
+use crate::topology::steps;
 use model::{Distribution, Model, Step};
 use stats::student_t_quantile;
 

@@ -4,7 +4,7 @@
 //! and short ones miss the slowest requests. So shares are also bounded by their counts (`shares.rs`), and quantiles are
 //! those of all replications together (`times.rs`). Every command gets its intervals, and so its verdicts, from here.
 
-mod ceiling;
+pub mod ceiling;
 mod faults;
 mod heavy_tails;
 mod period;
@@ -17,26 +17,26 @@ mod warm_up;
 pub use ceiling::latency_ceiling;
 pub(crate) use faults::{ENOUGH_STRIKES, Recurring};
 pub(crate) use period::{Phases, RestOfPeriod};
-pub(crate) use tally::{Tally, is_near_a_limit};
+pub use tally::{Tally, is_near_a_limit};
 
-use crate::measure::figures::times::Statistic;
-use crate::measure::key::MetricKey;
-use crate::measure::metrics::{Basis, Metric, Metrics, Timed};
-use crate::record::replication::{ReplicationResult, summary};
-use crate::record::{Estimate, MetricRecord, Withheld};
+use crate::figures::times::Statistic;
+use crate::key::MetricKey;
+use crate::metrics::{Basis, Metric, Metrics, Timed};
+use record::replication::{ReplicationResult, summary};
+use record::{Estimate, MetricRecord, Withheld};
 use stats::{Interval, Summary, student_t_quantile};
 use std::collections::BTreeMap;
 
 /// The error at each end of a 95 % interval.
-pub(crate) const ERROR: f64 = 0.025;
+pub const ERROR: f64 = 0.025;
 
 /// One replication without sections shows no variation. It is trusted to this factor in the odds of a bad request.
 const LEEWAY: f64 = 2.0;
 
 /// The replications of a model.
-pub(crate) struct Sample<'a> {
-    pub(crate) metrics: &'a Metrics,
-    pub(crate) tally: &'a Tally,
+pub struct Sample<'a> {
+    pub metrics: &'a Metrics,
+    pub tally: &'a Tally,
     /// The values of the metric at a position.
     values: Box<dyn Fn(usize) -> Summary + 'a>,
     /// The position of the mean of each distribution.
@@ -55,8 +55,8 @@ pub(crate) struct Spread {
 
 /// An estimate, and between which values the truth is.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(crate) struct Bounds {
-    pub(crate) value: f64,
+pub struct Bounds {
+    pub value: f64,
     pub(crate) low: f64,
     /// May be infinite.
     pub(crate) high: f64,
@@ -67,7 +67,7 @@ pub(crate) struct Bounds {
 }
 
 impl<'a> Sample<'a> {
-    pub(crate) fn new(
+    pub fn new(
         metrics: &'a Metrics,
         tally: &'a Tally,
         values: impl Fn(usize) -> Summary + 'a,
@@ -81,16 +81,12 @@ impl<'a> Sample<'a> {
         }
     }
 
-    pub(crate) fn of(
-        metrics: &'a Metrics,
-        tally: &'a Tally,
-        runs: &'a [ReplicationResult],
-    ) -> Self {
+    pub fn of(metrics: &'a Metrics, tally: &'a Tally, runs: &'a [ReplicationResult]) -> Self {
         Self::new(metrics, tally, move |at| summary(runs, at))
     }
 
     /// The metric at a position, with its 95 % interval over replications.
-    pub(crate) fn record(&self, at: usize) -> MetricRecord {
+    pub fn record(&self, at: usize) -> MetricRecord {
         let unit = self.metrics[at].unit;
         let values = (self.values)(at);
         let bounds = (values.count() > 1).then(|| self.bounds(at, ERROR));
@@ -148,7 +144,7 @@ impl<'a> Sample<'a> {
     }
 
     /// The values that the metric at a position can have.
-    pub(crate) fn range(&self, at: usize) -> (f64, f64) {
+    pub fn range(&self, at: usize) -> (f64, f64) {
         match self.metrics[at].basis() {
             Basis::Time(of, _) => (0.0, self.ceiling(of)),
             _ => self.metrics[at].unit.bounds(),

@@ -4,15 +4,15 @@
 //! a fault, those of recurring faults, and an outage that has not ended count for all of it.
 
 use super::{Bounds, ERROR, Sample};
-use crate::measure::counters::succeeded;
-use crate::measure::metrics::{Basis, Timed};
-use crate::measure::observed::per;
-use crate::measure::schedule::Schedule;
-use crate::measure::windows::{Windows, WorkloadWindow};
-use crate::record::unit::Better;
+use crate::counters::succeeded;
+use crate::metrics::{Basis, Timed};
+use crate::observed::per;
+use crate::schedule::Schedule;
+use crate::windows::{Windows, WorkloadWindow};
 use clock::Instant;
 use model::{Model, Source, timeline};
 use policy::Outcome;
+use record::unit::Better;
 use stats::{Ratio, share_interval};
 use std::ops::Range;
 
@@ -158,7 +158,7 @@ impl Requests {
 impl Sample<'_> {
     /// The bounds of an availability, or of a share of degraded responses, over a period. `None` if they are those of the
     /// run, as it has no incident that counts only once.
-    pub(crate) fn over_period(&self, at: usize, period_s: f64, error: f64) -> Option<Bounds> {
+    pub fn over_period(&self, at: usize, period_s: f64, error: f64) -> Option<Bounds> {
         let run_share = self.share_of_period(at, period_s)?;
         let run = self.bounds(at, error)?;
         let rest = self.outside_incidents(at, &run, error)?;

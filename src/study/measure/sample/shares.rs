@@ -1,7 +1,7 @@
 //! The bounds of a share, such as the availability: by its counts, and by how they come in bursts.
 
 use super::{Bounds, Sample, Spread, leeway};
-use crate::measure::metrics::{Better, Timed};
+use crate::metrics::{Better, Timed};
 use stats::share_interval;
 
 /// With fewer bursts than this, the spread between parts does not show how large a burst can be.

@@ -1,8 +1,8 @@
 //! Trouble that comes in rare, long spells. Many requests in a few such spells are little evidence.
 
-use crate::measure::figures::kind;
-use crate::measure::observed::{Observed, per};
-use crate::measure::reach::Reach;
+use crate::figures::kind;
+use crate::observed::{Observed, per};
+use crate::reach::Reach;
 use model::{Model, ServiceId, Source};
 use std::collections::BTreeSet;
 

@@ -4,10 +4,10 @@ use super::faults::{CrashSteps, MAX_UNSEEN_EPISODES, Recurring, unseen_share};
 use super::heavy_tails::HeavyTails;
 use super::spells::{Bursts, spell};
 use super::{Phases, Spread, latency_ceiling};
-use crate::measure::metrics::{Metric, Timed};
-use crate::measure::observed::{Observed, Pooled};
-use crate::measure::windows::Windows;
-use crate::measure::within_run::is_steady;
+use crate::metrics::{Metric, Timed};
+use crate::observed::{Observed, Pooled};
+use crate::windows::Windows;
+use crate::within_run::is_steady;
 use clock::Duration;
 use model::{Model, WhenFull};
 use policy::config::LayerConfig;
@@ -17,13 +17,13 @@ use std::mem::take;
 
 /// The counts and distributions of all replications, and what has to be known of their model.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Tally {
+pub struct Tally {
     /// Whether nothing in the model changes at a set time.
     pub(crate) is_steady: bool,
     /// Whether it is steady, and has no faults either.
     pub(super) is_calm: bool,
     pub(crate) duration: Duration,
-    pub(crate) replications: u32,
+    pub replications: u32,
     /// Nanoseconds after the warm-up.
     measured: u128,
     /// By metric: the cases of which a share was counted.
@@ -37,20 +37,20 @@ pub(crate) struct Tally {
     /// By workload, and then by queue; empty unless it is calm.
     pub(super) transients: Vec<Transient>,
     /// The windows of the workloads, if they are kept.
-    pub(crate) timeline: Windows,
+    pub timeline: Windows,
     /// By workload: the seconds of a [`spell`].
     spells: Vec<f64>,
     bursts: Vec<Bursts>,
     /// By workload: its [`latency_ceiling`].
     pub(super) ceilings: Vec<f64>,
     /// Whether a replication [was](is_near_a_limit).
-    pub(crate) is_near_a_limit: bool,
+    pub is_near_a_limit: bool,
     /// The largest [`near_full_depth`] of a replication, if it is steady.
     pub(super) near_full_depth: f64,
     /// Whether a backlog of requests still grew at the end of one.
     pub(super) is_overloaded: bool,
     /// The replications that did not recover from a push.
-    pub(crate) collapses: u32,
+    pub collapses: u32,
     /// By workload.
     issued: Vec<u64>,
     /// By workload: the requests that its users did not send while they waited for a response.
@@ -64,7 +64,7 @@ pub(crate) struct Tally {
 
 impl Tally {
     /// An empty tally.
-    pub(crate) fn new(model: &Model) -> Self {
+    pub fn new(model: &Model) -> Self {
         let is_steady = is_steady(model);
         Self {
             is_steady,
@@ -98,7 +98,7 @@ impl Tally {
     }
 
     /// The tally of these replications; takes the distributions out of their pool.
-    pub(crate) fn of(
+    pub fn of(
         model: &Model,
         metrics: &[Metric],
         replications: &[Observed],
@@ -111,7 +111,7 @@ impl Tally {
     }
 
     /// Takes the distributions of all its replications out of their pool.
-    pub(crate) fn take_times(&mut self, pooled: &mut Pooled) {
+    pub fn take_times(&mut self, pooled: &mut Pooled) {
         for (at, latencies) in pooled.latencies.iter_mut().enumerate() {
             self.times.insert(Timed::Latency(at), take(latencies));
         }
@@ -163,7 +163,7 @@ impl Tally {
     }
 
     /// Adds other replications of the same model.
-    pub(crate) fn add(&mut self, other: Self) {
+    pub fn add(&mut self, other: Self) {
         if other.replications == 0 {
             return;
         }
@@ -216,11 +216,11 @@ impl Tally {
     }
 
     /// The cases of which the share at a position was counted.
-    pub(crate) fn trials(&self, at: usize) -> u64 {
+    pub fn trials(&self, at: usize) -> u64 {
         self.trials.get(at).copied().unwrap_or_default()
     }
 
-    pub(crate) fn times(&self, of: Timed) -> Option<&Histogram> {
+    pub fn times(&self, of: Timed) -> Option<&Histogram> {
         self.times.get(&of)
     }
 
@@ -230,7 +230,7 @@ impl Tally {
     }
 
     /// The recurring faults that struck too seldom.
-    pub(crate) fn seldom(&self) -> impl Iterator<Item = &Recurring> {
+    pub fn seldom(&self) -> impl Iterator<Item = &Recurring> {
         self.recurring.iter().filter(|fault| fault.is_seldom())
     }
 
@@ -314,7 +314,7 @@ fn near_full_depth(model: &Model, observed: &Observed) -> f64 {
 }
 
 /// Whether a request took half as long as a timeout, or a bounded queue was half full.
-pub(crate) fn is_near_a_limit(model: &Model, observed: &Observed) -> bool {
+pub fn is_near_a_limit(model: &Model, observed: &Observed) -> bool {
     let latencies = observed.workloads.iter().filter_map(|w| w.latency);
     let slowest = latencies.map(|times| times.max).fold(0.0, f64::max);
     let layers = model.policies.iter().flat_map(|p| &p.config.layers);

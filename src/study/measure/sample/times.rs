@@ -5,9 +5,9 @@
 //! of the values, of which a burst counts as one.
 
 use super::{Bounds, Sample, Spread, leeway};
-use crate::measure::figures::times::millis;
-use crate::measure::metrics::Timed;
-use crate::record::Withheld;
+use crate::figures::times::millis;
+use crate::metrics::Timed;
+use record::Withheld;
 use stats::{Summary, tail_interval};
 
 /// Parts agree if their standard deviation is below this share of their value.

@@ -4,10 +4,10 @@
 //! 10 % too low, and of 1 of the 90 that were within 2 %. A single run found half of the former.
 
 use super::Sample;
-use crate::measure::counters::succeeded;
-use crate::measure::key::{Figure, Kind};
-use crate::measure::recovery::falls_short;
-use crate::measure::windows::Windows;
+use crate::counters::succeeded;
+use crate::key::{Figure, Kind};
+use crate::recovery::falls_short;
+use crate::windows::Windows;
 use model::{Model, Source};
 
 /// A backlog that grows by this share of its arrivals is overloaded, and no warm-up would end that.
@@ -23,7 +23,7 @@ const OF_DROPS: f64 = 4.0;
 
 impl Sample<'_> {
     /// A warning for each latency or availability that still rises after the warm-up, in a model without faults or changes of load.
-    pub(crate) fn short_warm_ups(&self, model: &Model, windows: &Windows) -> Vec<String> {
+    pub fn short_warm_ups(&self, model: &Model, windows: &Windows) -> Vec<String> {
         let measured = self.tally.seconds();
         let warmup = model.run.duration.as_secs_f64() - measured;
         let workloads = model.workloads.iter().map(|it| (Kind::Workload, &it.name));

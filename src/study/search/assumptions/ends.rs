@@ -2,11 +2,11 @@
 
 use super::Threshold;
 use super::turns::threshold;
-use crate::StudyError;
-use crate::search::advice::{OtherAnswer, settings};
-use crate::trials::bench::Bench;
+use crate::advice::{OtherAnswer, settings};
 use model::{Assumption, Loaded, Model, Set};
+use record::error::StudyError;
 use std::borrow::Borrow;
+use trials::bench::Bench;
 
 /// The number of ends for which a whole search is repeated.
 const MAX_REPEATED_SEARCHES: usize = 3;

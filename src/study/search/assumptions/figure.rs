@@ -1,7 +1,7 @@
 //! The figures that are followed over the assumptions, and the verdicts about them.
 
 use super::Subject;
-use crate::measure::metrics::Unit;
+use measure::metrics::Unit;
 
 /// A time or a rate matters if it changes by this share; a ratio by this share of its distance from 0 or 1.
 const MATTERS: f64 = 0.1;

@@ -5,21 +5,21 @@
 
 use super::tried::joined;
 use super::{Assumed, Point, is_about_restart};
-use crate::measure::key::Figure;
-use crate::measure::wanted::Wanted;
-use crate::record::bottleneck::Bottleneck;
-use crate::search::bottleneck::resources;
-use crate::trials::bench::ModelBench;
-use crate::trials::conditions::{Conditions, LoadLevel};
-use crate::trials::effort::Effort;
-use crate::trials::evaluate::fill;
-use crate::trials::load::Load;
-use crate::trials::peak::{at_peak, scaled_out};
-use crate::trials::progress::Progress;
-use crate::trials::times::Times;
+use crate::bottleneck::resources;
 use itertools::{Itertools, chain};
+use measure::key::Figure;
+use measure::wanted::Wanted;
 use model::{Assumption, Model, parse_quantity};
+use record::bottleneck::Bottleneck;
 use std::collections::BTreeMap;
+use trials::bench::ModelBench;
+use trials::conditions::{Conditions, LoadLevel};
+use trials::effort::Effort;
+use trials::evaluate::fill;
+use trials::load::Load;
+use trials::peak::{at_peak, scaled_out};
+use trials::progress::Progress;
+use trials::times::Times;
 
 /// The requests of a run. The most give a utilization to about 2 %, and the fewest to about 7 %.
 const MIN_REQUESTS: f64 = 200.0;

@@ -10,26 +10,28 @@
 
 mod ends;
 mod figure;
-pub(crate) mod limit;
+pub mod limit;
 mod screen;
 mod settings;
 mod tried;
 mod turns;
 mod verdicts;
 
-pub use crate::record::assumptions::{
-    AssumedValue, Dependence, Effect, FigureRange, Ranges, Subject, Threshold,
-};
 pub(crate) use ends::{End, left_open, try_ends};
 pub(crate) use figure::{Claim, Figure};
+pub use record::assumptions::{
+    AssumedValue, Dependence, Effect, FigureRange, Ranges, Subject, Threshold,
+};
 pub(crate) use settings::{Asked, Probe};
 pub use settings::{of_run, ranked};
 pub(crate) use tried::{MODELS_PER_BATCH, Measured, Point, Reading, WORK};
 pub(crate) use turns::threshold;
 
-use crate::trials::progress::Progress;
+pub use verdicts::set_assumptions;
+
 use model::{Alternatives, Assumption, Loaded, Model, Set, Template};
 use screen::Screened;
+use trials::progress::Progress;
 use tried::{Measure, Tried};
 
 /// A model with what it assumes.
@@ -169,7 +171,7 @@ impl Question<'_> {
             tried: screened.settled.contains(&at),
             influence: largest.map_or(0.0, |(.., size)| size),
             effect,
-            ..AssumedValue::of(&self.assumptions[at])
+            ..untried_value(&self.assumptions[at])
         }
     }
 
@@ -181,38 +183,34 @@ impl Question<'_> {
     }
 }
 
-impl AssumedValue {
-    fn of(assumption: &Assumption) -> Self {
-        let (between, or) = match assumption.range.clone() {
-            Alternatives::Between(low, high) => (Some([low, high]), Vec::new()),
-            Alternatives::Or(others) => (None, others),
-        };
-        Self {
-            path: assumption.first_path().to_owned(),
-            assumed: assumption.assumed.clone(),
-            between,
-            or,
-            see: assumption.see.clone(),
-            tried: false,
-            influence: 0.0,
-            effect: None,
-        }
+fn untried_value(assumption: &Assumption) -> AssumedValue {
+    let (between, or) = match assumption.range.clone() {
+        Alternatives::Between(low, high) => (Some([low, high]), Vec::new()),
+        Alternatives::Or(others) => (None, others),
+    };
+    AssumedValue {
+        path: assumption.first_path().to_owned(),
+        assumed: assumption.assumed.clone(),
+        between,
+        or,
+        see: assumption.see.clone(),
+        tried: false,
+        influence: 0.0,
+        effect: None,
     }
 }
 
-impl Ranges {
-    /// For models whose assumptions are not tried; `None` if they have none.
-    pub fn untried(models: &[Assumed<'_>]) -> Option<Self> {
-        let values: Vec<_> = distinct(models).iter().map(AssumedValue::of).collect();
-        (!values.is_empty()).then(|| Self {
-            incomplete: Some("no other values were tried".to_owned()),
-            models: 0,
-            replications: 0,
-            depends: Vec::new(),
-            figures: Vec::new(),
-            values,
-        })
-    }
+/// For models whose assumptions are not tried; `None` if they have none.
+pub fn untried_ranges(models: &[Assumed<'_>]) -> Option<Ranges> {
+    let values: Vec<_> = distinct(models).iter().map(untried_value).collect();
+    (!values.is_empty()).then(|| Ranges {
+        incomplete: Some("no other values were tried".to_owned()),
+        models: 0,
+        replications: 0,
+        depends: Vec::new(),
+        figures: Vec::new(),
+        values,
+    })
 }
 
 /// The assumptions of several models, each once.

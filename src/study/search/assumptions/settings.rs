@@ -1,27 +1,27 @@
 //! The questions about a run and about a comparison: figures of one or several settings, with the same random numbers.
 
 use super::{Assumed, Claim, Figure, Measured, Point, Question, Ranges, Reading, WORK, distinct};
-use crate::measure::figures::times::Statistic;
-use crate::measure::key::{
+use clock::Duration;
+use itertools::izip;
+use measure::figures::times::Statistic;
+use measure::key::{
     self,
     Figure::{Availability, Latency},
 };
-use crate::measure::metrics::Unit;
-use crate::measure::objectives::{Objective, objectives_of};
-use crate::measure::sample::ERROR;
-use crate::measure::wanted::Wanted;
-use crate::record::RunRecord;
-use crate::record::replication::contributions;
-use crate::trials::bench::ModelBench;
-use crate::trials::conditions::Conditions;
-use crate::trials::effort::Effort;
-use crate::trials::progress::Progress;
-use crate::trials::times::Times;
-use crate::trials::variant::Variant;
-use clock::Duration;
-use itertools::izip;
+use measure::metrics::Unit;
+use measure::objectives::{Objective, objectives_of};
+use measure::sample::ERROR;
+use measure::wanted::Wanted;
 use model::{Assumption, Model, Occurrence, Set};
+use record::RunRecord;
+use record::replication::contributions;
 use std::collections::{BTreeMap, BTreeSet};
+use trials::bench::ModelBench;
+use trials::conditions::Conditions;
+use trials::effort::Effort;
+use trials::progress::Progress;
+use trials::times::Times;
+use trials::variant::Variant;
 
 /// The figures of each workload that get a range.
 const MAIN: [(key::Figure, Unit); 4] = [

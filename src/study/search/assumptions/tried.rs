@@ -1,12 +1,12 @@
 //! Runs models with other values than the assumed ones, each once, until the work is used up.
 
 use super::{Claim, FigureRange, Question};
-use crate::StudyError;
-use crate::trials::evaluate::{fill, missing};
-use crate::trials::progress::Progress;
+use record::error::StudyError;
 use stats::Summary;
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+use trials::evaluate::{fill, missing};
+use trials::progress::Progress;
 
 /// The events that a search may simulate at least: some seconds of one core.
 pub(crate) const WORK: u64 = 60_000_000;

@@ -2,10 +2,10 @@
 
 use super::tried::{Point, Tried, joined, least};
 use super::{Claim, Dependence, Threshold};
-use crate::trials::quantity::{number, significant, written};
-use crate::trials::threshold::{self, Scale, side};
 use itertools::Itertools;
 use model::{Alternatives, Assumption, Dimension, parse_quantity};
+use trials::quantity::{number, significant, written};
+use trials::threshold::{self, Scale, side};
 
 /// So many values are named for a verdict.
 const MAX_NAMED: usize = 3;

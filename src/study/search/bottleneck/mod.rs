@@ -5,27 +5,27 @@
 
 mod usage;
 
-use crate::StudyError;
-use crate::diagnosis::content::diagnosis::Factor;
-use crate::diagnosis::incidents::root_causes;
-use crate::measure::exhausted::{QUEUEING, SATURATED};
-use crate::measure::objectives::Judgement;
-use crate::measure::reach::Reach;
-use crate::record::bottleneck::{Bottleneck, Limit, Resource};
-use crate::record::edge;
-use crate::record::mechanism::Mechanism;
-use crate::record::unit::Unit;
-use crate::trials::load::find_workload;
-use crate::trials::outcome::Outcome;
-use crate::trials::variant::Variant;
+use diagnosis::content::diagnosis::Factor;
+use diagnosis::incidents::root_causes;
+use measure::exhausted::{QUEUEING, SATURATED};
+use measure::objectives::Judgement;
+use measure::reach::Reach;
 use model::Model;
+use record::bottleneck::{Bottleneck, Limit, Resource};
+use record::edge;
+use record::error::StudyError;
+use record::mechanism::Mechanism;
+use record::unit::Unit;
+use trials::load::find_workload;
+use trials::outcome::Outcome;
+use trials::variant::Variant;
 use usage::{Usage, usage};
 
 /// Workers that compute less than this share of the time while requests queue for them mostly wait for other services.
 const MOSTLY_WAITING: f64 = 0.5;
 
 /// All resources, each with the share that is taken as `busy`.
-pub(crate) fn resources(variant: &Variant<'_>) -> Vec<Bottleneck> {
+pub fn resources(variant: &Variant<'_>) -> Vec<Bottleneck> {
     let all = usage(variant).into_iter();
     all.map(|Usage { found, taken }| Bottleneck {
         busy: taken,
@@ -43,7 +43,7 @@ pub(crate) fn most_utilized(variant: &Variant<'_>) -> Option<Bottleneck> {
 
 /// The resource for which the requests of the tightest SLO wait, by one further run. If they wait for none, it is the
 /// [`fullest`]. Its utilization is that of the peak.
-pub(crate) fn bottleneck(outcome: &Outcome<'_>) -> Result<Option<Bottleneck>, StudyError> {
+pub fn bottleneck(outcome: &Outcome<'_>) -> Result<Option<Bottleneck>, StudyError> {
     let (variant, judgement) = (&outcome.variant, &outcome.judgement);
     let peak = variant.at_peak()?;
     let measured = peak.as_ref().unwrap_or(variant);
@@ -176,71 +176,4 @@ fn named(
         found.transaction.clone_from(holder);
     }
     Some(found)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::measure::wanted::Wanted;
-    use crate::trials::bench::ModelBench;
-    use crate::trials::effort::Effort;
-    use crate::{Progress, testing};
-
-    /// The bottleneck of a model whose users all have the same key, at 90 requests a second.
-    fn found(api: &str, more: &str) -> Bottleneck {
-        let model = testing::model(&format!(
-            "run: {{duration: 20s}}
-services:
-  api: {{instances: 4, {api}}}
-  back: {{workers: 8, endpoints: {{do: [{{compute: 10ms}}]}}}}
-workloads: {{u: {{target: api.e, keys: {{count: 1}}, arrivals: {{deterministic: {{rate: 90/s}}}}}}}}
-{more}"
-        ));
-        let progress = Progress::new();
-        let [by_all, by_few] = [Wanted::ALL, Wanted::RESOURCES].map(|wanted| {
-            let bench = ModelBench::for_models(None, &progress).measuring(wanted);
-            let mut outcome = bench.test_as_is(model.clone(), Effort::ONCE).unwrap();
-            outcome.judgement = outcome.variant.judge(&[], bench.error);
-            (bottleneck(&outcome).unwrap(), resources(&outcome.variant))
-        });
-        assert_eq!(by_few, by_all);
-        by_few.0.unwrap()
-    }
-
-    /// Whatever does 10 ms of work at a time is 90 % busy.
-    #[test]
-    fn an_instance_a_partition_and_a_prefetch_are_bottlenecks() {
-        let is_busy = |it: &Bottleneck| (it.busy - 0.9).abs() < 0.005;
-        let instance = found("balancer: maglev, endpoints: {e: [{compute: 10ms}]}", "");
-        assert!(
-            is_busy(&instance) && instance.service == "api",
-            "{instance:?}"
-        );
-        assert!((instance.busy_of_all.unwrap() - 0.225).abs() < 0.005);
-        for (queue, resource, share) in [
-            (
-                "partitions: 8, sharing: exclusive",
-                Resource::Partition,
-                Some(1.0),
-            ),
-            ("sharing: exclusive", Resource::Partition, None),
-            ("prefetch: 1", Resource::Prefetch, None),
-            ("prefetch: 10, poll_every: 100ms", Resource::Prefetch, None),
-        ] {
-            let queue = format!("queues: {{q: {{consumer: back.do, {queue}}}}}");
-            let it = found("endpoints: {e: [{publish: q}]}", &queue);
-            assert_eq!((it.resource, it.share), (resource, share));
-            assert!(is_busy(&it) && it.queue.as_deref() == Some("q"), "{it:?}");
-        }
-    }
-
-    /// The key is locked for over 20 ms, and the next transaction comes after 11 ms.
-    #[test]
-    fn a_locked_key_is_a_bottleneck() {
-        let step =
-            "{transaction: {protocol: two_phase_commit, participants: [back.do], force: 5ms}}";
-        let it = found(&format!("workers: 50, endpoints: {{e: [{step}]}}"), "");
-        assert_eq!(it.resource, Resource::Locks);
-        assert_eq!(it.transaction.as_deref(), Some("api.e"));
-    }
 }

@@ -1,17 +1,17 @@
 //! How much of each resource the runs of a model use: workers, cores, pools, rate limits, locks, partitions and `prefetch`.
 
-use crate::measure::drain::Consumers;
-use crate::measure::exhausted::{QUEUEING, SATURATED};
-use crate::measure::figures::busiest::{is_hot_partition, stands_out};
-use crate::measure::key::{Figure, Kind, MetricKey};
-use crate::measure::observed::per;
-use crate::record::bottleneck::{Bottleneck, Limit, Resource};
-use crate::record::edge;
-use crate::trials::pilot::fixed_warmup;
-use crate::trials::variant::Variant;
+use measure::drain::Consumers;
+use measure::exhausted::{QUEUEING, SATURATED};
+use measure::figures::busiest::{is_hot_partition, stands_out};
+use measure::key::{Figure, Kind, MetricKey};
+use measure::observed::per;
 use model::{MessageQueue, Model, Scheduling, Service, Sharing};
 use policy::config::{AdmissionLayer, RateAlgorithm};
+use record::bottleneck::{Bottleneck, Limit, Resource};
+use record::edge;
 use std::collections::BTreeMap;
+use trials::pilot::fixed_warmup;
+use trials::variant::Variant;
 
 /// Requests wait for workers if there are this many in the queues, on average.
 const QUEUED: f64 = 0.1;

@@ -6,16 +6,16 @@ use super::curve::{crossing, knee, missed_objectives, recorded};
 use super::estimate::rough_search;
 use super::runner::{LoadRunner, MeasuredLoad};
 use super::{Bounded, CONFIDENCE, CapacityPlan, Case, LoadRecord, Outcome, curve};
-use crate::StudyError;
-use crate::measure::exhausted::NEARLY_ALL;
-use crate::measure::objectives::{Judged, Verdict};
-use crate::record::replication::violations;
-use crate::search::bottleneck::{bottleneck, fullest, is_short};
-use crate::search::{FURTHEST_DOWN, FURTHEST_UP, losses, rounded};
-use crate::trials::threshold::bracket;
+use crate::bottleneck::{bottleneck, fullest, is_short};
+use crate::{FURTHEST_DOWN, FURTHEST_UP, losses, rounded};
 use clock::Duration;
 use itertools::Itertools;
+use measure::exhausted::NEARLY_ALL;
+use measure::objectives::{Judged, Verdict};
 use model::Model;
+use record::error::StudyError;
+use record::replication::violations;
+use trials::threshold::bracket;
 
 /// The curve extends to this multiple of the capacity.
 pub(super) const BEYOND: f64 = 1.2;

@@ -6,25 +6,25 @@ use itertools::Itertools;
 
 /// The result of the worst objective at one load.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(super) struct Reading {
+pub struct Reading {
     /// Requests a second.
-    pub(super) load: f64,
+    pub load: f64,
     /// -1..=1: above 0 the objective is met, below 0 it is missed.
-    pub(super) balance: f64,
+    pub balance: f64,
     /// The variance of the balance between replications; 0 if there is only one.
-    pub(super) variance: f64,
+    pub variance: f64,
     /// The number of replications.
-    pub(super) runs: u32,
+    pub runs: u32,
     /// Times -ln(error): the fewest replications that have enough requests to show that the objectives are met.
-    pub(super) least_runs: f64,
+    pub least_runs: f64,
 }
 
 /// Where the balance crosses zero.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(super) struct ZeroCrossing {
-    pub(super) load: f64,
+pub struct ZeroCrossing {
+    pub load: f64,
     /// The standard deviation of this load, as estimated by a single replication.
-    pub(super) deviation: f64,
+    pub deviation: f64,
 }
 
 /// Neighbouring loads whose order is reversed by noise, taken together.
@@ -65,7 +65,7 @@ impl Block {
 
 /// The side of the capacity on which a load lies.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Side {
+pub enum Side {
     Below,
     Above,
 }
@@ -74,7 +74,7 @@ pub(super) enum Side {
 /// the load, so neighbours that contradict this are pooled (isotonic regression by pooling adjacent violators:
 /// R. E. Barlow, D. J. Bartholomew, J. M. Bremner, H. D. Brunk, "Statistical inference under order
 /// restrictions", 1972).
-pub(super) fn zero_crossing(readings: &[Reading]) -> Result<ZeroCrossing, Side> {
+pub fn zero_crossing(readings: &[Reading]) -> Result<ZeroCrossing, Side> {
     let blocks = pooled(readings);
     let falls = |pair: &&[Block]| pair[0].balance >= 0.0 && pair[1].balance < 0.0;
     let Some(pair) = blocks.windows(2).find(falls) else {
@@ -146,54 +146,4 @@ fn line(blocks: &[Block]) -> Option<(f64, f64)> {
 /// bound, as in a queue.
 pub(super) fn balance(margin: f64) -> f64 {
     margin / (2.0 - margin)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn reading(load: f64, balance: f64, runs: u32) -> Reading {
-        Reading {
-            least_runs: 0.0,
-            load,
-            balance,
-            variance: 0.01,
-            runs,
-        }
-    }
-
-    #[test]
-    fn the_crossing_is_interpolated_between_its_neighbours() {
-        let all = [
-            reading(120.0, -0.1, 2),
-            reading(100.0, 0.3, 2),
-            reading(50.0, 0.9, 2),
-        ];
-        let found = zero_crossing(&all).unwrap();
-        assert!((found.load - 115.0).abs() < 1e-9, "{found:?}");
-
-        // 0.1 of balance are 5/s.
-        assert!((found.deviation - 5.0).abs() < 1e-9, "{found:?}");
-    }
-
-    #[test]
-    fn neighbours_in_the_wrong_order_are_pooled() {
-        let all = [
-            reading(80.0, 0.4, 4),
-            reading(100.0, -0.1, 1),
-            reading(102.0, 0.3, 3),
-            reading(120.0, -0.2, 4),
-        ];
-        // (-0.1 + 3 × 0.3)/4 = 0.2 at 101.5/s, half way down to -0.2 at 120/s.
-        let found = zero_crossing(&all).unwrap();
-        assert!((found.load - 110.75).abs() < 1e-9, "{found:?}");
-    }
-
-    #[test]
-    fn all_may_be_on_one_side() {
-        assert_eq!(zero_crossing(&[]), Err(Side::Above));
-        let of = |a, b| zero_crossing(&[reading(1.0, a, 1), reading(2.0, b, 1)]);
-        assert_eq!(of(0.2, 0.1), Err(Side::Below));
-        assert_eq!(of(-1.0, -1.0), Err(Side::Above));
-    }
 }

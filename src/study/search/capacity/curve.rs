@@ -4,15 +4,15 @@ use super::CapacityPlan;
 use super::crossing::balance;
 use super::record::{Bounded, Latencies, LoadRecord, ObjectiveAtLoad};
 use super::runner::{LoadRunner, MeasuredLoad};
-use crate::StudyError;
-use crate::measure::figures::times::Statistic;
-use crate::measure::key::{Figure, Kind};
-use crate::measure::objectives::{Judgement, Objective, Verdict, WORST};
-use crate::record::Estimate;
-use crate::record::replication::summary;
-use crate::record::unit::Unit;
-use crate::search::rounded;
+use crate::rounded;
 use itertools::Itertools;
+use measure::figures::times::Statistic;
+use measure::key::{Figure, Kind};
+use measure::objectives::{Judgement, Objective, Verdict, WORST};
+use record::Estimate;
+use record::error::StudyError;
+use record::replication::summary;
+use record::unit::Unit;
 
 /// A mean latency is precise enough for the curve if the width of its interval is below this share of it.
 const NARROW: f64 = 0.1;

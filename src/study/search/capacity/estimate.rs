@@ -6,10 +6,10 @@
 
 use super::Bounded;
 use super::crossing::{Reading, balance};
-use crate::StudyError;
-use crate::measure::objectives::Judgement;
-use crate::search::{FURTHEST_UP, rounded};
-use crate::trials::threshold::{Scale, Steps, Threshold};
+use crate::{FURTHEST_UP, rounded};
+use measure::objectives::Judgement;
+use record::error::StudyError;
+use trials::threshold::{Scale, Steps, Threshold};
 
 /// The maximum factor from one load to the next, while all give the same result.
 const LONGEST_STEP: f64 = 8.0;
@@ -28,7 +28,7 @@ const LOW_LOAD_SHARE: f64 = 0.05;
 
 /// How a load is measured.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Look {
+pub enum Look {
     /// By one short run, if short runs of the model are meaningful.
     Short,
     /// By a few whole ones.
@@ -37,17 +37,17 @@ pub(super) enum Look {
 
 /// The result of a look at a load.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(super) struct RoughResult {
-    pub(super) reading: Reading,
+pub struct RoughResult {
+    pub reading: Reading,
     /// The utilization of the busiest service, 0..=1.
-    pub(super) busiest: f64,
+    pub busiest: f64,
     /// The share of the load that was served, 0..=1.
-    pub(super) served: f64,
+    pub served: f64,
 }
 
 /// Searches for the capacity from a load on; returns the results of whole runs. If all loads are on one side,
 /// the last one is at an end of the range.
-pub(super) fn rough_search<E>(
+pub fn rough_search<E>(
     first: f64,
     (lowest, highest): (f64, f64),
     within: f64,
@@ -99,7 +99,7 @@ pub(super) fn rough_search<E>(
 
 /// The highest load that meets the SLOs on average, between the nearest loads that were tried; all 0 if there is none. It serves
 /// to compare many variants of a model, where 95 % confidence for each would take several times as long.
-pub(crate) fn estimate(
+pub fn estimate(
     expected: f64,
 
     mut judge_at: impl FnMut(f64) -> Result<Judgement, StudyError>,

@@ -6,22 +6,22 @@
 //! probability of 95 %, no test of a capacity is wrong, and it lies in the interval.
 
 mod case;
-mod confirm;
-mod crossing;
+pub mod confirm;
+pub mod crossing;
 mod curve;
-mod estimate;
-pub(crate) mod question;
+pub mod estimate;
+pub mod question;
 mod ranges;
 mod record;
 mod relief;
 mod runner;
 
-pub use crate::record::bottleneck::{Bottleneck, Limit, Relief, Resource};
+pub use ::record::bottleneck::{Bottleneck, Limit, Relief, Resource};
 pub use record::{Bounded, Capacity, Case, Latencies, LoadRecord, ObjectiveAtLoad, Outcome};
 
-pub(crate) use estimate::estimate;
+pub use estimate::estimate;
 
-use crate::trials::loss::Loss;
+use trials::loss::Loss;
 
 /// The confidence of all intervals of a case together.
 const CONFIDENCE: f64 = 0.95;
@@ -44,6 +44,3 @@ pub struct CapacityPlan {
     /// The number of loads on the curve, in addition to those of the search.
     pub points: u32,
 }
-
-#[cfg(test)]
-mod tests;

@@ -3,18 +3,18 @@
 use super::case::{Search, SearchResult, curve_runs};
 use super::runner::LoadRunner;
 use super::{Bounded, CONFIDENCE, Capacity, CapacityPlan, Case};
-use crate::StudyError;
-use crate::measure::objectives::doubt::default_limit;
-use crate::measure::objectives::{Judged, Verdict};
-use crate::search::{losses, rounded, saturation};
-use crate::trials::bench::ModelBench;
-use crate::trials::conditions::Conditions;
-use crate::trials::load::Load;
-use crate::trials::peak::{scaled_out, scaling};
-use crate::trials::progress::Progress;
+use crate::{losses, rounded, saturation};
 use clock::Duration;
 use itertools::{Itertools, chain};
+use measure::objectives::doubt::default_limit;
+use measure::objectives::{Judged, Verdict};
 use model::{Model, Slo};
+use record::error::StudyError;
+use trials::bench::ModelBench;
+use trials::conditions::Conditions;
+use trials::load::Load;
+use trials::peak::{scaled_out, scaling};
+use trials::progress::Progress;
 
 /// Autoscalers are tested at this share of the capacity, where their maximum leaves a margin.
 const AUTOSCALED_SHARE: f64 = 0.9;

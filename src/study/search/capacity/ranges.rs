@@ -6,12 +6,12 @@
 use super::question::CapacityQuestion;
 use super::runner::FULL_RUNS;
 use super::{Bounded, Capacity, Case, estimate};
-use crate::measure::metrics::Unit;
-use crate::record::assumptions::CAPACITY;
-use crate::search::assumptions::{
+use crate::assumptions::{
     Assumed, Claim, Figure, Measured, Point, Question, Ranges, Reading, WORK,
 };
-use crate::search::rounded;
+use crate::rounded;
+use measure::metrics::Unit;
+use record::assumptions::CAPACITY;
 
 /// Two estimates that differ by less than this share may be the same capacity.
 const NOISE: f64 = 0.075;

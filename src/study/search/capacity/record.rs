@@ -2,15 +2,15 @@
 //!
 //! Loads are requests per second, shares 0..=1, times milliseconds, as in the results of a run.
 
-use crate::measure::objectives::doubt::default_limit;
-use crate::measure::objectives::{Objective, Verdict};
-use crate::record::Estimate;
-use crate::record::bottleneck::Bottleneck;
-use crate::record::keywords::keywords;
-use crate::search::assumptions::Ranges;
-use crate::trials::load::{Share, grown};
+use crate::assumptions::Ranges;
+use measure::objectives::doubt::default_limit;
+use measure::objectives::{Objective, Verdict};
+use record::Estimate;
+use record::bottleneck::Bottleneck;
+use record::keywords;
 use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use trials::load::{Share, grown};
 
 /// The highest load that meets the objectives, with all tested loads.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]

@@ -3,19 +3,19 @@
 use super::Capacity;
 use super::case::BEYOND;
 use super::question::CapacityQuestion;
-use crate::StudyError;
-use crate::measure::wanted::Wanted;
-use crate::record::bottleneck::{Relief, Resource};
-use crate::search::advice::{Advice, settings};
-use crate::search::bottleneck::resources;
-use crate::search::cure::{Budget, Change, Fixer, Leads, Lever, Outcome, Search};
-use crate::search::rounded;
-use crate::trials::bench::Bench;
-use crate::trials::conditions::{Conditions, LoadLevel};
-use crate::trials::effort::Effort;
-use crate::trials::times::Times;
+use crate::advice::{Advice, settings};
+use crate::bottleneck::resources;
+use crate::cure::{Budget, Change, Fixer, Leads, Lever, Outcome, Search};
+use crate::rounded;
 use clock::Duration;
+use measure::wanted::Wanted;
 use model::{Set, Template};
+use record::bottleneck::{Relief, Resource};
+use record::error::StudyError;
+use trials::bench::Bench;
+use trials::conditions::{Conditions, LoadLevel};
+use trials::effort::Effort;
+use trials::times::Times;
 
 const BUDGET: Budget = Budget {
     usual: 2_000_000,

@@ -7,21 +7,21 @@
 use super::crossing::{Reading, balance};
 use super::estimate::{Look, RoughResult};
 use super::question::CapacityQuestion;
-use crate::StudyError;
-use crate::measure::key::{Figure, Kind};
-use crate::measure::objectives::{Judged, Judgement, Objective, Verdict};
-use crate::search::bottleneck::resources;
-use crate::trials::bench::ModelBench;
-use crate::trials::conditions::{Conditions, LoadLevel};
-use crate::trials::effort::Effort;
-use crate::trials::load::Load;
-use crate::trials::loss::Loss;
-use crate::trials::outcome::Outcome;
-use crate::trials::times::Times;
-use crate::trials::variant::Variant;
+use crate::bottleneck::resources;
 use clock::Duration;
+use measure::key::{Figure, Kind};
+use measure::objectives::{Judged, Judgement, Objective, Verdict};
 use model::Model;
+use record::error::StudyError;
 use stats::Summary;
+use trials::bench::ModelBench;
+use trials::conditions::{Conditions, LoadLevel};
+use trials::effort::Effort;
+use trials::load::Load;
+use trials::loss::Loss;
+use trials::outcome::Outcome;
+use trials::times::Times;
+use trials::variant::Variant;
 
 /// The error of an interval of the curve, on each side. It holds for that interval alone.
 const POINTWISE: f64 = 0.025;

@@ -3,12 +3,12 @@
 use super::ROLLOUT;
 use super::places::{instances, place_keys};
 use super::rates::Rate;
-use crate::measure::topology::steps;
-use crate::record::keywords::keywords;
-use crate::trials::quantity::significant;
 use clock::Duration;
+use measure::topology::steps;
 use model::{Model, Place, Service, ServiceId, Step};
+use record::keywords;
 use serde_json::{Value, json};
+use trials::quantity::significant;
 
 keywords! {
     /// A kind of fault in the catalogue.

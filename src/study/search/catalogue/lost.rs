@@ -1,9 +1,9 @@
 //! The cases in which the objectives must hold: with everything up, and without each place that may be lost.
 
-use crate::record::keywords::keywords;
-use crate::trials::loss::Loss;
 use model::Model;
+use record::keywords;
 use std::collections::BTreeMap;
+use trials::loss::Loss;
 
 keywords! {
     /// The kind of place of which any one may be lost.

@@ -26,7 +26,6 @@ pub(crate) use standard::{
 };
 pub(crate) use yaml::yaml;
 
-use crate::trials::scales;
 use clock::Duration;
 use entry::Element;
 use itertools::{Itertools, chain};
@@ -35,6 +34,7 @@ use places::{groups, inside, instances};
 use rates::stated;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
+use trials::scales;
 
 /// The entries of the `wanted` kinds and scopes. Those that are the same, such as a zone and its only node, are one.
 pub(crate) fn catalogue(

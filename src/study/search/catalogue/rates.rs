@@ -1,6 +1,6 @@
 //! How often faults happen and how long they last: as the model states under `failure_rates`, or else assumed.
 
-use crate::search::is_within;
+use crate::is_within;
 use model::{Dimension, Sources, parse_quantity};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

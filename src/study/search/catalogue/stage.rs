@@ -5,13 +5,6 @@
 
 use super::entry::{DEPLOYMENTS, Entry, FAULTS, Hit, Kind, PUSHES, Scope};
 use super::yaml;
-use crate::trials::conditions::Conditions;
-use crate::trials::load::Load;
-use crate::trials::peak::steady_arrivals;
-use crate::trials::phases::Phases;
-use crate::trials::quantity::significant;
-use crate::trials::scales::Scales;
-use crate::trials::times::Times;
 use clock::{Duration, Instant};
 use itertools::Itertools;
 use model::{
@@ -20,6 +13,13 @@ use model::{
 use serde_json::Value;
 use std::ops::Deref;
 use std::sync::Arc;
+use trials::conditions::Conditions;
+use trials::load::Load;
+use trials::peak::steady_arrivals;
+use trials::phases::Phases;
+use trials::quantity::significant;
+use trials::scales::Scales;
+use trials::times::Times;
 
 /// A pause that recurs begins again after so many times its length.
 const PAUSE_PERIODS: u64 = 8;

@@ -1,13 +1,13 @@
 //! The loads and faults under which a change is judged, those that matter most first.
 
 use super::Version;
-use crate::search::catalogue::{
+use crate::catalogue::{
     DEPLOYMENTS, Entry, FAULTS, Kind, Level, Mirrors, PUSHES, SLOW, Scope, Stage, catalogue,
     dependencies, double_load, faults_of_instance, faults_of_service, incoming_calls,
 };
-use crate::trials::times::Times;
 use model::{Model, Part, Place, Scenario, ServiceId, Set};
 use std::collections::BTreeMap;
+use trials::times::Times;
 
 /// So many faults of changed services are run however long that takes.
 const REQUIRED: usize = 12;
@@ -224,17 +224,8 @@ fn names(model: &Model) -> Vec<&str> {
 }
 
 /// For each new name, the position of the old one. Names that only one side has were renamed, in their order.
-pub(super) fn counterparts(old: &[&str], new: &[&str]) -> Vec<Option<usize>> {
+pub fn counterparts(old: &[&str], new: &[&str]) -> Vec<Option<usize>> {
     let mut gone = (0..old.len()).filter(|at| !new.contains(&old[*at]));
     let before = |name| old.iter().position(|it| it == name).or_else(|| gone.next());
     new.iter().map(before).collect()
-}
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn names_are_paired_by_name_and_then_by_order() {
-        let found = super::counterparts(&["a", "b", "c"], &["c", "x", "a", "y"]);
-        assert_eq!(found, [Some(2), Some(1), Some(0), None]);
-    }
 }

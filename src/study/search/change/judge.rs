@@ -5,16 +5,16 @@
 
 use super::cases::counterparts;
 use super::record::{ChangeOutcome, ChangedFigure};
-use crate::measure::figures::times::Statistic;
-use crate::measure::key::{Figure, Kind, MetricKey};
-use crate::measure::metrics::{Metric, Unit};
-use crate::measure::objectives::Harm;
-use crate::measure::observed::per;
-use crate::trials::difference::Difference;
-use crate::trials::regression::{Judge, Rules, Shift};
-use crate::trials::variant::Variant;
+use measure::figures::times::Statistic;
+use measure::key::{Figure, Kind, MetricKey};
+use measure::metrics::{Metric, Unit};
+use measure::objectives::Harm;
+use measure::observed::per;
 use model::{LatencyQuantile, MessageQueue, Model};
 use std::collections::BTreeMap;
+use trials::difference::Difference;
+use trials::regression::{Judge, Rules, Shift};
+use trials::variant::Variant;
 
 /// A percentile needs so many answers in a run, and the second number above it.
 const MIN_ANSWERS: (f64, f64) = (20.0, 3.0);

@@ -3,30 +3,30 @@
 //! Both models run all `cases` with the same random numbers. A case gets more replications until the `judge` can tell,
 //! as long as the work lasts.
 
-mod cases;
+pub mod cases;
 mod judge;
 mod record;
 
 pub use record::{Change, ChangeCase, ChangeOutcome, ChangedFigure, Dependence};
 
-use crate::StudyError;
-use crate::measure::wanted::Wanted;
-use crate::search::assumptions::try_ends;
-use crate::search::shell::run_command;
-use crate::trials::bench::Bench;
-use crate::trials::changed::changed_values;
-use crate::trials::conditions::Conditions;
-use crate::trials::effort::Effort;
-use crate::trials::outcome::Outcome;
-use crate::trials::progress::Progress;
-use crate::trials::regression::Rules;
-use crate::trials::times::Times;
+use crate::assumptions::try_ends;
+use crate::shell::run_command;
+use ::record::error::StudyError;
 use cases::{Case, OVERLOAD, cases};
 use clock::Duration;
 use itertools::Itertools;
 use judge::{LeftOut, figures, not_judged, unknown};
+use measure::wanted::Wanted;
 use model::{Loaded, Scenario, Set, Template};
 use std::collections::BTreeMap;
+use trials::bench::Bench;
+use trials::changed::changed_values;
+use trials::conditions::Conditions;
+use trials::effort::Effort;
+use trials::outcome::Outcome;
+use trials::progress::Progress;
+use trials::regression::Rules;
+use trials::times::Times;
 
 /// The events for cases, then for more replications of them, then for other assumed values.
 const FOR_CASES: u64 = 60_000_000;

@@ -2,12 +2,12 @@
 //!
 //! Shares are 0..=1 and times are milliseconds, as in the results of a run.
 
-use crate::measure::metrics::Unit;
-use crate::record::Harm;
-use crate::record::consequences::{
+use measure::metrics::Unit;
+use record::Harm;
+use record::consequences::{
     Advantage, Choice, Consequence, Consequences, Effect, Subject, TableColumn,
 };
-use crate::record::keywords::keywords;
+use record::keywords;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

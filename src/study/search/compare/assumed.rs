@@ -1,10 +1,10 @@
 //! What a comparison owes to assumed values.
 
 use super::{Comparison, Difference, Verdict};
-use crate::measure::objectives::compliance::holds;
-use crate::record::Verdict::Unclear;
-use crate::search::assumptions::{Asked, Assumed, Claim, Figure, Probe, Ranges, WORK};
-use crate::trials::progress::Progress;
+use crate::assumptions::{Asked, Assumed, Claim, Figure, Probe, Ranges, WORK};
+use measure::objectives::compliance::holds;
+use record::Verdict::Unclear;
+use trials::progress::Progress;
 
 /// A difference no longer counts below this share of itself.
 const GONE: f64 = 0.1;
@@ -82,7 +82,7 @@ impl Comparison {
                 }
             }
             let verdicts = compliance.objectives.iter().map(|one| one.verdict);
-            let weakest = crate::record::Verdict::weakest(verdicts);
+            let weakest = record::Verdict::weakest(verdicts);
             compliance.verdict = weakest.unwrap_or(compliance.verdict);
         }
         self.assumptions = ranges;

@@ -1,13 +1,13 @@
 //! What a reader of a decision needs beside its figures: the question, the system, the keys of each setting, and the scenarios.
 
-use crate::diagnosis::settings::events;
-use crate::diagnosis::units::{count, duration, figure};
-use crate::measure::topology::topology;
-use crate::record::Topology;
-use crate::trials::changed::changed_values;
+use diagnosis::settings::events;
+use diagnosis::units::{count, duration, figure};
+use measure::topology::topology;
 use model::{EventId, FaultKind, Loaded, Model, Set, Source, Workload, lint, peak_offered_rate};
+use record::Topology;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use trials::changed::changed_values;
 
 /// What a comparison is about.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize, JsonSchema)]

@@ -2,16 +2,16 @@
 
 use super::pairing::{Pairing, is_attempts};
 use super::record::{Difference, FullAnswers};
-use crate::measure::figures::times::{Statistic, millis};
-use crate::measure::metrics::Basis;
-use crate::measure::sample::Sample;
-use crate::record::replication::{ReplicationResult, contributions, summary};
-use crate::trials::verdict::{CONFIDENCE, Verdict, is_tested, verdict};
 use itertools::Itertools;
+use measure::figures::times::{Statistic, millis};
+use measure::metrics::Basis;
+use measure::sample::Sample;
+use record::replication::{ReplicationResult, contributions, summary};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use stats::{Paired, bonferroni, holm, share_interval};
 use std::iter::zip;
+use trials::verdict::{CONFIDENCE, Verdict, is_tested, verdict};
 
 /// The probability with which a difference as large as `detectable` is found.
 const POWER: f64 = 0.8;

@@ -4,39 +4,39 @@
 //! demands; the differences of a pair are independent from replication to replication, and their
 //! mean has a Student's t interval. All settings are compared with the first.
 
-pub(crate) mod assumed;
-pub(crate) mod context;
+pub mod assumed;
+pub mod context;
 mod judge;
-pub(crate) mod other_choices;
+pub mod other_choices;
 mod pairing;
-mod precision;
-pub(crate) mod ranking;
+pub mod precision;
+pub mod ranking;
 mod record;
-pub(crate) mod scenarios;
-pub(crate) mod timeline;
+pub mod scenarios;
+pub mod timeline;
 
-pub use crate::trials::verdict::Verdict;
 pub use judge::Correction;
 pub use precision::{Precision, Width};
 pub use record::{Comparison, Difference, FullAnswers, SettingRecord};
+pub use trials::verdict::Verdict;
 
-use crate::StudyError;
-use crate::measure::metrics::Metric;
-use crate::measure::objectives::seldom;
-use crate::measure::wanted::Wanted;
-use crate::record::Verdict::Unclear;
-use crate::record::replication::{fingerprint, violations};
-use crate::trials::bench::ModelBench;
-use crate::trials::conditions::Conditions;
-use crate::trials::effort::Effort;
-use crate::trials::evaluate::each;
-use crate::trials::outcome::Outcome;
-use crate::trials::progress::Progress;
-use crate::trials::stopping::{HalfWidth, until_precise};
-use crate::trials::variant::Variant;
+use ::record::Verdict::Unclear;
+use ::record::error::StudyError;
+use ::record::replication::{fingerprint, violations};
 use judge::{judge, low_percentiles};
+use measure::metrics::Metric;
+use measure::objectives::seldom;
+use measure::wanted::Wanted;
 use model::{Model, Warmup};
 use pairing::{keep_repeated, pairings, to_refine, values};
+use trials::bench::ModelBench;
+use trials::conditions::Conditions;
+use trials::effort::Effort;
+use trials::evaluate::each;
+use trials::outcome::Outcome;
+use trials::progress::Progress;
+use trials::stopping::{HalfWidth, until_precise};
+use trials::variant::Variant;
 
 /// One of the compared settings.
 #[derive(Clone, Debug)]
@@ -196,7 +196,7 @@ fn measure<'a>(
         stopped,
         seed,
         replications: done[0].len() as u32,
-        confidence: crate::trials::verdict::CONFIDENCE,
+        confidence: trials::verdict::CONFIDENCE,
         correction: plan.correction,
         family: differences
             .iter()
@@ -315,6 +315,3 @@ fn recorded((setting, variant): (&Setting, &Variant<'_>)) -> SettingRecord {
         objectives: variant.compliance(),
     }
 }
-
-#[cfg(test)]
-mod tests;

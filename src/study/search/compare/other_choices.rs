@@ -7,19 +7,19 @@
 use super::ComparePlan;
 use super::context::OtherChoice;
 use super::scenarios::{PlannedRow, ScenarioTable};
-use crate::measure::wanted::Wanted;
-use crate::search::assumptions::{Assumed, AssumedValue, MODELS_PER_BATCH, WORK, threshold};
-use crate::trials::bench::ModelBench;
-use crate::trials::conditions::Conditions;
-use crate::trials::effort::Effort;
-use crate::trials::evaluate::each;
-use crate::trials::progress::Progress;
-use crate::trials::ranking::{Ranks, UNNOTICED, contenders};
-use crate::trials::times::Times;
+use crate::assumptions::{Assumed, AssumedValue, MODELS_PER_BATCH, WORK, threshold};
 use clock::Duration;
 use itertools::{Itertools, chain};
+use measure::wanted::Wanted;
 use model::{Assumption, Set};
 use std::collections::BTreeSet;
+use trials::bench::ModelBench;
+use trials::conditions::Conditions;
+use trials::effort::Effort;
+use trials::evaluate::each;
+use trials::progress::Progress;
+use trials::ranking::{Ranks, UNNOTICED, contenders};
+use trials::times::Times;
 
 /// The runs of each cell that show a lead.
 const RUNS_PER_GLANCE: u32 = 2;

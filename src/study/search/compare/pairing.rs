@@ -1,13 +1,15 @@
 //! Which metrics are compared, and where each of them is in the results of two settings.
 
 use super::{ComparePlan, Precision, Setting};
-use crate::StudyError;
-use crate::measure::figures::times::Statistic;
-use crate::measure::key::{Figure, Kind, MetricKey};
-use crate::measure::metrics::{Metric, find_metric, require_metric};
-use crate::record::replication::{ReplicationResult, summary};
 use itertools::Itertools;
+use measure::figures::times::Statistic;
+use measure::key::{Figure, Kind, MetricKey};
+use measure::metrics::no_metric;
+use measure::metrics::no_metrics;
+use measure::metrics::{Metric, find_metric, require_metric};
 use model::LatencyQuantile::{P50, P99};
+use record::error::StudyError;
+use record::replication::{ReplicationResult, summary};
 
 /// The most calls between services whose attempts are compared by default.
 const MAX_CALLS: usize = 3;
@@ -63,7 +65,7 @@ pub(super) fn pairings(
             .filter(|word| find_metric(first, word).is_none()),
     );
     if !unknown.is_empty() {
-        return Err(StudyError::no_metrics(unknown, first));
+        return Err(no_metrics(unknown, first));
     }
     for word in words {
         let at = require_metric(first, word)?;
@@ -104,7 +106,7 @@ pub(super) fn pairings(
         }
         if pairings.len() == before {
             let word = chosen.first().map_or("availability", |at| &first[*at].name);
-            return Err(StudyError::no_metric(word, known));
+            return Err(no_metric(word, known));
         }
         let more = usual(known)
             .into_iter()
@@ -127,7 +129,7 @@ pub(super) fn is_attempts(key: MetricKey<'_>) -> bool {
 fn is_inner_call(setting: &Setting, key: MetricKey<'_>) -> bool {
     let mut workloads = setting.model.workloads.iter();
     is_attempts(key)
-        && workloads.all(|workload| workload.name != crate::record::edge::caller(key.component))
+        && workloads.all(|workload| workload.name != record::edge::caller(key.component))
 }
 
 /// Whether a metric is lost or degraded work, a harm, a cascade or a loss of consistency. These are compared if they occur.
@@ -210,7 +212,7 @@ pub(super) fn to_refine(
     );
     if to_refine.is_empty() {
         let compared: Vec<Metric> = pairings.iter().map(|p| p.metric.clone()).collect();
-        return Err(StudyError::no_metric(&precision.metric, &compared));
+        return Err(no_metric(&precision.metric, &compared));
     }
     Ok(to_refine)
 }

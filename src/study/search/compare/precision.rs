@@ -1,8 +1,8 @@
 //! The requested precision of a difference.
 
-use crate::StudyError;
-use crate::measure::metrics::{Metric, Unit};
+use measure::metrics::{Metric, Unit};
 use model::{Dimension, parse_quantity};
+use record::error::StudyError;
 use std::fmt;
 use std::str::FromStr;
 
@@ -54,7 +54,7 @@ impl Precision {
     }
 
     /// In the metric's unit.
-    pub(super) fn target(&self, unit: Unit, baseline: f64) -> f64 {
+    pub fn target(&self, unit: Unit, baseline: f64) -> f64 {
         match self.width {
             Width::Percent(share) if unit == Unit::Ratio => share / 100.0,
             Width::Percent(share) => share / 100.0 * baseline.abs(),
@@ -112,36 +112,5 @@ impl fmt::Display for Width {
             Self::PerSecond(value) => write!(f, "{value}/s"),
             Self::Plain(value) => write!(f, "{value}"),
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn widths_are_read_with_their_units() {
-        let read = |text: &str| text.parse::<Width>();
-        assert_eq!(read("0.1%"), Ok(Width::Percent(0.1)));
-        assert_eq!(read("5ms"), Ok(Width::Milliseconds(5.0)));
-        assert_eq!(read("0.5s"), Ok(Width::Milliseconds(500.0)));
-        assert_eq!(read(".5 ms"), Ok(Width::Milliseconds(0.5)));
-        assert_eq!(read("120/min"), Ok(Width::PerSecond(2.0)));
-        assert_eq!(read("2/s"), Ok(Width::PerSecond(2.0)));
-        assert_eq!(read("0.01"), Ok(Width::Plain(0.01)));
-        for wrong in [
-            "", "0", "0%", "-1", "5 apples", "%", "1%%", "1s%", "2x", "NaN",
-        ] {
-            assert!(read(wrong).is_err(), "{wrong}");
-        }
-    }
-
-    #[test]
-    fn percentages_are_points_of_shares_and_shares_of_anything_else() {
-        let precision: Precision = "w.x=2%".parse().unwrap();
-        assert_eq!(precision.target(Unit::Ratio, 0.5), 0.02);
-        assert_eq!(precision.target(Unit::Milliseconds, 50.0), 1.0);
-        assert_eq!(precision.metric, "w.x");
-        assert!("w.x".parse::<Precision>().is_err());
     }
 }

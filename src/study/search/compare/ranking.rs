@@ -3,12 +3,12 @@
 use super::Comparison;
 use super::scenarios::{ScenarioTable, TableRow};
 use super::timeline::SettingTimeline;
-use crate::record::Estimate;
-use crate::record::consequences::TableColumn;
-use crate::trials::ranking::Rationale;
+use record::Estimate;
+use record::consequences::TableColumn;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use trials::ranking::Rationale;
 
 /// The settings of a comparison, the best first.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize, JsonSchema)]

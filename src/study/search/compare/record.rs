@@ -3,12 +3,12 @@
 //! Shares are 0..=1, times milliseconds, rates per second, as in the results of a run.
 
 use super::Correction;
-use crate::measure::metrics::{Better, Unit};
-use crate::measure::objectives::Compliance;
-use crate::search::assumptions::Ranges;
-use crate::trials::verdict::Verdict;
+use crate::assumptions::Ranges;
+use measure::metrics::{Better, Unit};
+use measure::objectives::Compliance;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use trials::verdict::Verdict;
 
 /// Several settings, each compared with the first.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]

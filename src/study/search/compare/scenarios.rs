@@ -1,27 +1,29 @@
 //! The same settings in several scenarios: a comparison for each scenario, and one ranking over all of them.
 
 use super::pairing::usual;
+use ::measure::metrics::no_metrics;
+use trials::consequences::consequences_of;
 
 use super::timeline::SettingTimeline;
 use super::{ComparePlan, Comparison, Difference, Setting, Verdict, measure, reserve};
-use crate::StudyError;
-use crate::measure::figures::times::Statistic;
-use crate::measure::key::{Figure, MetricKey};
-use crate::measure::metrics::{Metric, find_metric};
-use crate::measure::wanted::Wanted;
-use crate::record::Estimate;
-use crate::record::Verdict::Missed;
-use crate::record::consequences::{Consequences, TableColumn};
-use crate::trials::consequences::budget::error_budgets;
-use crate::trials::consequences::{Column, Reading, Results};
-use crate::trials::fairness::conditions;
-use crate::trials::progress::Progress;
-use crate::trials::ranking::{Criterion, Ranks, Rationale, contenders};
-use crate::trials::variant::Variant;
+use ::measure::figures::times::Statistic;
+use ::measure::key::{Figure, MetricKey};
+use ::measure::metrics::{Metric, find_metric};
+use ::measure::wanted::Wanted;
 use itertools::{Itertools, chain};
+use record::Estimate;
+use record::Verdict::Missed;
+use record::consequences::{Consequences, TableColumn};
+use record::error::StudyError;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use trials::consequences::budget::error_budgets;
+use trials::consequences::{Column, Reading, Results};
+use trials::fairness::conditions;
+use trials::progress::Progress;
+use trials::ranking::{Criterion, Ranks, Rationale, contenders};
+use trials::variant::Variant;
 
 /// The least differences that separate settings: of a share of the requests, and of a p99 in relation to the baseline's.
 const MIN_SHARE: f64 = 0.001;
@@ -115,7 +117,7 @@ impl ScenarioTable {
                 .filter(is_unknown),
         );
         if !unknown.is_empty() {
-            return Err(StudyError::no_metrics(unknown, &known[known.len() - 1]));
+            return Err(no_metrics(unknown, &known[known.len() - 1]));
         }
         let name = |word: &String| {
             known
@@ -255,7 +257,7 @@ impl ScenarioTable {
             .lead
             .as_ref()
             .and_then(|lead| lead.evidence.as_ref());
-        Consequences::of(&columns, names, deciding, self.is_fair)
+        consequences_of(&columns, names, deciding, self.is_fair)
     }
 }
 

@@ -1,16 +1,16 @@
 //! What users get over time with one setting.
 
-use crate::measure::causes::event_label;
-use crate::measure::schedule::Schedule;
-use crate::measure::windows::{P99, WorkloadWindow};
-use crate::record::FaultSpan;
-use crate::trials::quantity::significant;
-use crate::trials::variant::Variant;
+use measure::causes::event_label;
+use measure::schedule::Schedule;
+use measure::windows::{P99, WorkloadWindow};
 use model::{EventId, fault_events, timeline};
 use policy::Outcome;
+use record::FaultSpan;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use trials::quantity::significant;
+use trials::variant::Variant;
 
 /// Means over the replications, window by window.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]

@@ -1,10 +1,10 @@
 //! Quantities of a model, and their multiples as round values.
 
-use crate::trials::quantity::{significant, written};
 use itertools::Itertools;
 use model::{Dimension, parse_quantity};
 use serde_json::Value;
 use std::fmt;
+use trials::quantity::{significant, written};
 
 /// The leading digits of values that people choose.
 const ROUND_DIGITS: [f64; 11] = [1.0, 1.2, 1.5, 2.0, 2.5, 3.0, 4.0, 5.0, 6.0, 8.0, 10.0];
@@ -20,7 +20,7 @@ const MIN_MODEST_MS: f64 = 200.0;
 
 /// A quantity with its unit.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(crate) enum Amount {
+pub enum Amount {
     Count(f64),
     /// From 0 to 1.
     Share(f64),
@@ -34,7 +34,7 @@ impl Amount {
     }
 
     /// `None` for anything but a single quantity.
-    pub(super) fn read(value: &Value) -> Option<Self> {
+    pub fn read(value: &Value) -> Option<Self> {
         match value {
             Value::Number(number) if number.is_u64() => number.as_f64().map(Self::Count),
             Value::Number(number) => Some(Self::Of(Dimension::Number, number.as_f64()?)),
@@ -79,7 +79,7 @@ impl Amount {
     }
 
     /// The round value nearest to a multiple.
-    pub(super) fn times(self, factor: f64) -> Self {
+    pub fn times(self, factor: f64) -> Self {
         let value = self.value() * factor;
         let is_exact = factor > 1.0 && factor.fract() == 0.0;
         match self {
@@ -128,30 +128,5 @@ pub(super) fn with_times(value: &Value, factor: f64) -> Value {
             Some(time) => written(Dimension::Duration, time.value() * factor, 2).into(),
             None => value.clone(),
         },
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use serde_json::json;
-
-    #[test]
-    fn multiples_are_round_and_keep_their_unit() {
-        for (value, factor, expected) in [
-            (json!(3), 0.1, "1"),
-            (json!(32), 2.0, "64"),
-            (json!(200), 1.12, "250"),
-            (json!(0.5), 1.5, "0.8"),
-            (json!("80%"), 2.0, "100%"),
-            (json!("50%"), 1.5, "75%"),
-            (json!("300ms"), 1.25, "400ms"),
-            (json!("2m"), 1.5, "3m"),
-            (json!("512MiB"), 2.0, "1024MiB"),
-            (json!("20/s"), 8.0, "150/s"),
-        ] {
-            let amount = Amount::read(&value).unwrap();
-            assert_eq!(amount.times(factor).to_string(), expected);
-        }
     }
 }

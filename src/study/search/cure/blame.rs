@@ -7,25 +7,23 @@ use super::screen::Screen;
 use super::search::{Budget, Search};
 use super::trade_offs::lost_or_degraded;
 use super::trial::Entry;
-use crate::StudyError;
-use crate::diagnosis::content::diagnosis::{
-    Diagnosis, FiredLimit, Incident, LimitRerun, Side, Symptom,
-};
-use crate::measure::objectives::Objective;
-use crate::measure::objectives::compliance::at_stake;
-use crate::record::limits::Origin;
-use crate::record::{RunRecord, edge};
-use crate::search::overlap;
-use crate::trials::baseline::Baseline;
-use crate::trials::bench::Bench;
-use crate::trials::conditions::Conditions;
-use crate::trials::effort::Effort;
-use crate::trials::incident::RunCost;
-use crate::trials::outcome::Outcome;
-use crate::trials::stress::of_slos;
+use crate::overlap;
+use diagnosis::content::diagnosis::{Diagnosis, FiredLimit, Incident, LimitRerun, Side, Symptom};
 use itertools::Itertools;
+use measure::objectives::Objective;
+use measure::objectives::compliance::at_stake;
 use model::{Loaded, Set};
+use record::error::StudyError;
+use record::limits::Origin;
+use record::{RunRecord, edge};
 use std::cmp::Ordering;
+use trials::baseline::Baseline;
+use trials::bench::Bench;
+use trials::conditions::Conditions;
+use trials::effort::Effort;
+use trials::incident::RunCost;
+use trials::outcome::Outcome;
+use trials::stress::of_slos;
 
 /// A setting that does not meet the SLOs still decides if its other value leaves less than this share of the gap to the SLO.
 const MAX_GAP_LEFT: f64 = 0.2;

@@ -1,6 +1,6 @@
 //! The blocks of the language in which a mechanism takes place. A search tries their keys first, and then all others.
 
-use crate::record::mechanism::Mechanism as M;
+use record::mechanism::Mechanism as M;
 
 /// Those at a service or a queue, in its endpoints, and in the policies of its callers.
 pub(super) fn of(mechanism: M) -> impl Iterator<Item = &'static str> {

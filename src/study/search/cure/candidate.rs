@@ -2,8 +2,8 @@
 
 use super::change::{Id, Lever, Prior};
 use super::changes::Recipe;
-use crate::diagnosis::Effort;
-use crate::search::is_within;
+use crate::is_within;
+use diagnosis::Effort;
 use itertools::Itertools;
 use std::collections::BTreeMap;
 use std::sync::Arc;

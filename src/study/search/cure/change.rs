@@ -1,22 +1,22 @@
 //! A change of a model: some levers, each at one of its amounts.
 
 use super::changes::Recipe;
-use crate::diagnosis::Effort;
-use crate::record::advice::{Advice, Fix};
-use crate::search::is_within;
-use crate::trials::bench::Bench;
+use crate::is_within;
+use diagnosis::Effort;
 use itertools::Itertools;
 use model::Set;
+use record::advice::{Advice, Fix};
 use std::fmt;
 use std::mem::{Discriminant, discriminant};
 use std::sync::Arc;
+use trials::bench::Bench;
 
 /// The most names that a sentence lists.
 const MAX_NAMED: usize = 4;
 
 /// A kind of change. A key is that of the language below its owner, without users' names: `pools.size`.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
-pub(crate) enum Id {
+pub enum Id {
     /// Of a list of words, it adds one.
     Raise(String),
     Lower(String),
@@ -67,19 +67,19 @@ impl fmt::Display for Id {
 
 /// One thing that can be changed, with the amounts that it can have.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Lever {
-    pub(crate) id: Id,
+pub struct Lever {
+    pub id: Id,
     /// The path of the service, endpoint, policy or other part that it changes.
-    pub(crate) owner: String,
+    pub owner: String,
     /// That part in a sentence, such as ``policy `charge` ``.
     pub(super) subject: String,
     /// The services and queues at which it acts.
     pub(crate) places: Vec<String>,
     /// The most modest first.
-    pub(super) rungs: Vec<Edit>,
+    pub rungs: Vec<Edit>,
     /// The rung that is tried first.
-    pub(super) probe: usize,
-    pub(super) effort: Effort,
+    pub probe: usize,
+    pub effort: Effort,
     pub(super) caveats: Vec<Caveat>,
     /// Further sets with which it must also work, so that it does not rest on luck of the model.
     pub(super) proof: Vec<Set>,
@@ -87,7 +87,7 @@ pub(crate) struct Lever {
     pub(crate) is_resource: bool,
     pub(super) prior: Prior,
     /// The setting that it gives another value. Its other sets only follow from that.
-    pub(crate) moves: Option<Moved>,
+    pub moves: Option<Moved>,
     /// It takes the place of this one if the model is not valid with this one alone.
     pub(super) in_step: Option<Arc<Self>>,
 }
@@ -119,13 +119,13 @@ impl Prior {
 
 /// A setting with its value in the model.
 #[derive(Clone, Debug)]
-pub(crate) struct Moved {
+pub struct Moved {
     /// As `--set` takes it.
     pub(crate) path: String,
     /// As in an [`Id`].
     pub(crate) key: String,
     /// As YAML; `null` if it is not set.
-    pub(crate) value: String,
+    pub value: String,
     /// That of its block.
     pub(crate) preset: Option<String>,
 }
@@ -182,7 +182,7 @@ impl Lever {
     }
 
     /// The paths that it sets.
-    pub(crate) fn paths(&self) -> impl Iterator<Item = &str> {
+    pub fn paths(&self) -> impl Iterator<Item = &str> {
         self.rungs
             .iter()
             .take(1)
@@ -193,10 +193,10 @@ impl Lever {
 
 /// A lever at one amount.
 #[derive(Clone, PartialEq, Debug)]
-pub(super) struct Edit {
+pub struct Edit {
     /// The words before and after the subject.
     pub(super) words: [String; 2],
-    pub(super) sets: Vec<Set>,
+    pub sets: Vec<Set>,
     /// How many times as large or as small it makes today's amount; 1 if there is none.
     pub(super) reach: f64,
 }

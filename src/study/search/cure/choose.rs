@@ -2,11 +2,11 @@
 
 use super::change::Change;
 use super::other_faults::FaultPrice;
-use crate::StudyError;
-use crate::trials::bench::OVERHEAD;
-use crate::trials::ranking::{Lead, RankInput, Ranks, contenders};
-use crate::trials::stress::{Row, StressTest, of_slos};
 use itertools::Itertools;
+use record::error::StudyError;
+use trials::bench::OVERHEAD;
+use trials::ranking::{Lead, RankInput, Ranks, contenders};
+use trials::stress::{Row, StressTest, of_slos};
 
 /// The most runs of a finalist under one condition. What these cannot tell apart hardly matters.
 const MAX_RUNS: u32 = 24;

@@ -1,18 +1,18 @@
 //! The replications that decide whether a model needs a fix. Its headline and its diagnosis must agree with them.
 
-use crate::StudyError;
-use crate::measure::key::MetricKey;
-use crate::measure::objectives::Verdict;
-use crate::measure::wanted::Wanted;
-use crate::record::RunRecord;
-use crate::trials::baseline::Baseline;
-use crate::trials::bench::Bench;
-use crate::trials::effort::Effort;
-use crate::trials::incident::RunCost;
-use crate::trials::outcome::Outcome;
-use crate::trials::progress::Progress;
-use crate::trials::run::{Options, run_with_profile};
+use measure::key::MetricKey;
+use measure::objectives::Verdict;
+use measure::wanted::Wanted;
 use model::{Model, Set, Template};
+use record::RunRecord;
+use record::error::StudyError;
+use trials::baseline::Baseline;
+use trials::bench::Bench;
+use trials::effort::Effort;
+use trials::incident::RunCost;
+use trials::outcome::Outcome;
+use trials::progress::Progress;
+use trials::run::{Options, run_with_profile};
 
 /// A model as it is written, with enough replications to judge it.
 pub struct Decision<'a> {

@@ -1,7 +1,7 @@
 //! How far-fetched a change is, in points. This only decides what is tested first; measurements rank the fixes.
 
 use super::change::{Caveat, Change, Fact};
-use crate::diagnosis::Effort;
+use diagnosis::Effort;
 use itertools::Itertools;
 
 /// The points of each further step or assumption, and of more effort than a setting.

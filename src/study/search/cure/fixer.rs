@@ -6,13 +6,13 @@ use super::found::Found;
 use super::other_faults::OtherFaults;
 use super::price::Hardware;
 use super::trade_offs::{lost_or_degraded, measured};
-use crate::StudyError;
-use crate::trials::bench::Bench;
-use crate::trials::conditions::Conditions;
-use crate::trials::effort::Effort;
-use crate::trials::stress::{Row, StressTest, of_slos};
 use itertools::{Itertools, chain};
 use model::Loaded;
+use record::error::StudyError;
+use trials::bench::Bench;
+use trials::conditions::Conditions;
+use trials::effort::Effort;
+use trials::stress::{Row, StressTest, of_slos};
 
 /// So many kinds of change are confirmed on fresh seeds, each at so many amounts.
 const MAX_CONFIRMED: usize = 3;

@@ -14,26 +14,26 @@ use super::search::{Budget, Search};
 use super::shortlist::{MAX_FIXES, Shortlist};
 use super::trial::{Entry, Trial};
 use super::{blame, outage, reruns, table};
-use crate::StudyError;
-use crate::diagnosis::content::diagnosis::Diagnosis;
-use crate::diagnosis::content::fix_table::FixTable;
-use crate::diagnosis::diagnose;
-use crate::diagnosis::{Cure, CureOutcome, CureSearch, NoHelp};
-use crate::measure::key::Figure;
-use crate::measure::lost_work::default_limits;
-use crate::measure::objectives::{Objective, objectives_of};
-use crate::measure::wanted::Wanted;
-use crate::record::RunRecord;
-use crate::search::advice::{ModelFile, settings};
-use crate::trials::baseline::{KnownWarnings, percent};
-use crate::trials::bench::Bench;
-use crate::trials::effort::Effort;
-use crate::trials::incident::{RunCost, affordable_reruns, search_budgets};
-use crate::trials::progress::Progress;
-use crate::trials::stress::StressTest;
-use crate::trials::stress::harder;
+use crate::advice::{ModelFile, settings};
 use clock::Duration;
+use diagnosis::content::diagnosis::Diagnosis;
+use diagnosis::content::fix_table::FixTable;
+use diagnosis::diagnose;
+use diagnosis::{Cure, CureOutcome, CureSearch, NoHelp};
+use measure::key::Figure;
+use measure::lost_work::default_limits;
+use measure::objectives::{Objective, objectives_of};
+use measure::wanted::Wanted;
 use model::{Loaded, Set, Template};
+use record::RunRecord;
+use record::error::StudyError;
+use trials::baseline::{KnownWarnings, percent};
+use trials::bench::Bench;
+use trials::effort::Effort;
+use trials::incident::{RunCost, affordable_reruns, search_budgets};
+use trials::progress::Progress;
+use trials::stress::StressTest;
+use trials::stress::harder;
 
 /// The finalists that the search proposes. If their runs are long, it proposes only one for each row.
 const MAX_FINALISTS: usize = 5;
@@ -46,7 +46,7 @@ pub struct CurePlan {
     /// Does not try other values than the assumed ones.
     pub as_assumed: bool,
     /// Tries only the changes with these ids, so that a test can confirm one candidate.
-    pub(super) only_ids: Option<Vec<String>>,
+    pub only_ids: Option<Vec<String>>,
     /// Also finds up to which load the system holds, which takes about fifty further runs.
     pub has_border: bool,
     /// The changes that the user wants in the table, by their names.

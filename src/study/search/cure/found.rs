@@ -3,8 +3,8 @@
 use super::change::{Change, Lever, Standing};
 use super::estimate;
 use super::ladder::HELPS;
-use crate::trials::quantity::significant;
 use itertools::Itertools;
+use trials::quantity::significant;
 
 /// What each halving of the harm is worth in a change that is not enough, as a burden. It is chosen, not measured.
 const BURDEN_PER_HALVED_HARM: f64 = 4.0;

@@ -1,8 +1,8 @@
 //! Finds the most modest amount of a lever that works, in a few runs.
 
-use crate::StudyError;
-use crate::trials::threshold::{Scale, Threshold, side};
+use record::error::StudyError;
 use std::collections::BTreeMap;
+use trials::threshold::{Scale, Threshold, side};
 
 /// An amount helps if it leaves less than this share of the harm.
 pub(super) const HELPS: f64 = 0.9;
@@ -10,14 +10,14 @@ pub(super) const HELPS: f64 = 0.9;
 const BETTER: f64 = 0.9;
 
 /// The rungs of a lever, the most modest first, and the harm that is left at those that were tried.
-pub(super) struct Ladder<F> {
+pub struct Ladder<F> {
     harm_at: F,
     harms: BTreeMap<usize, f64>,
 }
 
 impl<F: FnMut(usize) -> Result<f64, StudyError>> Ladder<F> {
     /// `harm_at` is 0 for a rung that works, and infinite for one that is not valid.
-    pub(super) fn new(harm_at: F) -> Self {
+    pub fn new(harm_at: F) -> Self {
         Self {
             harm_at,
             harms: BTreeMap::new(),
@@ -26,7 +26,7 @@ impl<F: FnMut(usize) -> Result<f64, StudyError>> Ladder<F> {
 
     /// The lowest rung that works, or else the one that comes closest. It begins at `probe`. Unless the lever is `likely` to help,
     /// it ends there if that leaves the harm of the `baseline`.
-    pub(super) fn climb(
+    pub fn climb(
         mut self,
         [probe, last]: [usize; 2],
         baseline: f64,
@@ -79,43 +79,5 @@ impl<F: FnMut(usize) -> Result<f64, StudyError>> Ladder<F> {
             self.harms.insert(rung, (self.harm_at)(rung)?);
         }
         Ok(self.harms[&rung])
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::Ladder;
-
-    /// Today's harm is 1.
-    fn climb(harms: &[f64], probe: usize) -> (usize, usize) {
-        let mut runs = 0;
-        let ladder = Ladder::new(|rung| {
-            runs += 1;
-            Ok(harms[rung])
-        });
-        (
-            ladder.climb([probe, harms.len() - 1], 1.0, true).unwrap(),
-            runs,
-        )
-    }
-
-    #[test]
-    fn the_lowest_rung_that_works_is_found_in_five_runs() {
-        for lowest in 0..10 {
-            let harms = Vec::from_iter((0..10).map(|rung| if rung < lowest { 0.5 } else { 0.0 }));
-            let (rung, runs) = climb(&harms, 4);
-            assert!(rung == lowest && runs <= 5, "{lowest}: {rung} in {runs}");
-        }
-    }
-
-    #[test]
-    fn amounts_between_too_little_and_too_much_are_found() {
-        assert_eq!(climb(&[1.0, 0.8, 0.5, 0.2, 0.0, 0.4, 3.0], 2).0, 4);
-        assert_eq!(climb(&[0.5, 0.0, 2.0, 3.0, 3.0], 2).0, 1);
-    }
-
-    #[test]
-    fn of_amounts_that_help_alike_the_modest_one_is_taken() {
-        assert_eq!(climb(&[0.9, 0.5, 0.5, 0.49, 0.49], 1).0, 1);
     }
 }

@@ -4,14 +4,14 @@
 
 use super::blocks;
 use super::change::{Lever, Prior, Standing};
-use crate::diagnosis::content::diagnosis::{Diagnosis, Incident};
-use crate::diagnosis::diagnose;
-use crate::measure::exhausted::SATURATED;
-use crate::record::bottleneck::{Bottleneck, Limit, Resource};
-use crate::record::mechanism::Mechanism;
-use crate::record::{RunRecord, edge};
-use crate::search::is_within;
+use crate::is_within;
+use diagnosis::content::diagnosis::{Diagnosis, Incident};
+use diagnosis::diagnose;
 use itertools::{Itertools, chain, izip};
+use measure::exhausted::SATURATED;
+use record::bottleneck::{Bottleneck, Limit, Resource};
+use record::mechanism::Mechanism;
+use record::{RunRecord, edge};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Against the first root cause of an incident: the weight of what has made it worse, and of its trigger.
@@ -29,7 +29,7 @@ const OTHER_BLOCK_SHARE: f64 = 0.3;
 
 /// Where the requests of a run were harmed. Without any lead, all parts of a model count alike.
 #[derive(Clone, Default, Debug)]
-pub(crate) struct Leads {
+pub struct Leads {
     /// By a service or a queue.
     places: BTreeMap<String, f64>,
     /// By such a place, and a block of the language there.

@@ -8,39 +8,39 @@
 //! The `shortlist` picks the rows of the `table`. `reruns` shows what starts an incident, `blame` which setting decides it, and
 //! `outage` what ends it.
 
-mod amount;
+pub mod amount;
 mod blame;
 mod blocks;
 mod candidate;
-mod change;
-mod changes;
+pub mod change;
+pub mod changes;
 mod choose;
 mod decision;
 mod estimate;
 mod fixer;
 mod fixes;
 mod found;
-mod ladder;
-mod leads;
+pub mod ladder;
+pub mod leads;
 mod other_faults;
 mod outage;
-mod price;
+pub mod price;
 mod reruns;
-mod screen;
+pub mod screen;
 mod search;
 mod shortlist;
 mod table;
-#[cfg(test)]
-mod tests;
 pub(crate) mod trade_offs;
 mod trial;
 
 pub(crate) use amount::Amount;
-pub(crate) use change::{Change, Id, Lever, listed};
-pub(crate) use changes::{Recipe, Setting, Software, moved, policy_settings};
+pub use change::Lever;
+pub(crate) use change::{Change, Id, listed};
+pub(crate) use changes::{Recipe, Software};
+pub(crate) use changes::{Setting, moved, policy_settings};
 pub(crate) use fixer::Fixer;
 pub(crate) use found::{Found, Outcome};
-pub(crate) use leads::Leads;
+pub use leads::Leads;
 pub(crate) use price::{Hardware, nodes_on_demand};
 pub(crate) use search::{Budget, Search};
 

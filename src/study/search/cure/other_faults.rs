@@ -1,20 +1,20 @@
 //! The price of a fix under the standard faults of the services that it changes.
 
-use crate::StudyError;
-use crate::measure::key::Figure;
-use crate::measure::objectives::objectives_of;
-use crate::search::catalogue::{
+use crate::catalogue::{
     Level, Stage, double_load, faults_of_instance, faults_of_service, incoming_calls,
 };
-use crate::trials::bench::Bench;
-use crate::trials::conditions::Conditions;
-use crate::trials::effort::Effort;
-use crate::trials::outcome::Outcome;
-use crate::trials::regression::{Regression, Rules, Worse, broken_slos, regressions};
 use itertools::{Itertools, chain};
+use measure::key::Figure;
+use measure::objectives::objectives_of;
 use model::{Loaded, Model, ServiceId, Set};
+use record::error::StudyError;
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry::{Occupied, Vacant};
+use trials::bench::Bench;
+use trials::conditions::Conditions;
+use trials::effort::Effort;
+use trials::outcome::Outcome;
+use trials::regression::{Regression, Rules, Worse, broken_slos, regressions};
 
 /// A fix for more services is tried at its first ones.
 const MAX_SERVICES: usize = 2;

@@ -3,21 +3,21 @@
 use super::changes::values_within;
 use super::leads::Leads;
 use super::trial::Trial;
-use crate::StudyError;
-use crate::diagnosis::{Recovery, explain};
-use crate::measure::key::Figure;
-use crate::measure::wanted::Wanted;
-use crate::record::RunRecord;
-use crate::search::advice::settings;
-use crate::search::catalogue::yaml;
-use crate::trials::baseline::TOLERANCE;
-use crate::trials::conditions::Conditions;
-use crate::trials::effort::Effort;
-use crate::trials::outage::Outage;
+use crate::advice::settings;
+use crate::catalogue::yaml;
 use clock::{Duration, Instant};
+use diagnosis::{Recovery, explain};
 use itertools::Itertools;
+use measure::key::Figure;
+use measure::wanted::Wanted;
 use model::{FaultKind, Loaded, Model, Occurrence, Place, Set, Source, Variable, VariableScope};
+use record::RunRecord;
+use record::error::StudyError;
 use serde_json::{Value, json};
+use trials::baseline::TOLERANCE;
+use trials::conditions::Conditions;
+use trials::effort::Effort;
+use trials::outage::Outage;
 
 /// The most faults that are ended in turn, and the most services that are acted on.
 const EVENTS: usize = 6;

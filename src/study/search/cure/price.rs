@@ -1,7 +1,7 @@
 //! What a change costs. A search exploits whatever is free, so all that makes a machine larger has a price.
 
-use crate::diagnosis::Price;
-use crate::search::price;
+use crate::price;
+use diagnosis::Price;
 use model::{Loaded, Model, Scheduling, Service};
 
 /// Larger instances are a little cheaper than more of them. Memory, and room that an autoscaler may not use, count half.
@@ -126,7 +126,7 @@ fn most_grown<'m>(old: &'m Model, new: &'m Model, at: usize) -> (&'m Service, &'
 }
 
 /// By zone: the nodes that the cluster adds for the instances that find no room at the start.
-pub(crate) fn nodes_on_demand(model: &Model) -> Vec<u32> {
+pub fn nodes_on_demand(model: &Model) -> Vec<u32> {
     let mut added = vec![0; model.zones.len()];
     let gets_nodes = |it: &Service| it.autoscale.as_ref().is_some_and(|it| it.nodes.is_some());
     if !model.services.iter().any(gets_nodes) {
@@ -148,21 +148,4 @@ pub(crate) fn nodes_on_demand(model: &Model) -> Vec<u32> {
         }
     }
     added
-}
-
-#[cfg(test)]
-mod tests {
-    /// Two nodes of two cores, and eight instances.
-    #[test]
-    fn larger_requests_need_more_nodes() {
-        for (cpu, added) in [(0.5, 0), (1.0, 2), (1.5, 6)] {
-            let model = crate::testing::model(&format!("
-zones: {{a: {{nodes: 2, cores: 2}}}}
-services:
-  s: {{instances: 8, workers: 2, cores: 2, requests: {{cpu: {cpu}}}, autoscale: {{max: 8, metrics: [], node_startup: 1s}}, endpoints: {{e: []}}}}
-workloads: {{u: {{target: s.e, batch: {{size: 1}}}}}}
-"));
-            assert_eq!(super::nodes_on_demand(&model), [added]);
-        }
-    }
 }

@@ -2,25 +2,25 @@
 //! its root causes name.
 
 use super::change::listed;
-use crate::StudyError;
-use crate::diagnosis::content::diagnosis::{Diagnosis, Factor, Incident, Trigger};
-use crate::diagnosis::diagnose;
-use crate::diagnosis::incidents::triggers::left_out as left_out_trigger;
-use crate::diagnosis::reruns::{are_too_few, compare_metric, is_cause, is_no_better};
-use crate::diagnosis::settings::events::events;
-use crate::diagnosis::{Burst, CureSearch, LeftOut, explain_with, stories, unintended};
-use crate::measure::causes::event_label;
-use crate::measure::key::{Figure, Kind, MetricKey};
-use crate::record::limits::short_location;
-use crate::record::mechanism::Mechanism;
-use crate::record::{RunRecord, edge};
-use crate::trials::baseline::DEFAULT_AVAILABILITY;
-use crate::trials::bench::Bench;
-use crate::trials::incident::{MIN_RERUNS, RunCost};
-use crate::trials::progress::Progress;
-use crate::trials::run::{Options, run_with_profile};
+use diagnosis::content::diagnosis::{Diagnosis, Factor, Incident, Trigger};
+use diagnosis::diagnose;
+use diagnosis::incidents::triggers::left_out as left_out_trigger;
+use diagnosis::reruns::{are_too_few, compare_metric, is_cause, is_no_better};
+use diagnosis::settings::events::events;
+use diagnosis::{Burst, CureSearch, LeftOut, explain_with, stories, unintended};
 use itertools::Itertools;
+use measure::causes::event_label;
+use measure::key::{Figure, Kind, MetricKey};
 use model::{Loaded, Model, Set, Template, timeline, without_faults};
+use record::error::StudyError;
+use record::limits::short_location;
+use record::mechanism::Mechanism;
+use record::{RunRecord, edge};
+use trials::baseline::DEFAULT_AVAILABILITY;
+use trials::bench::Bench;
+use trials::incident::{MIN_RERUNS, RunCost};
+use trials::progress::Progress;
+use trials::run::{Options, run_with_profile};
 
 /// An event or a setting, and the changes that leave it out.
 struct Candidate {

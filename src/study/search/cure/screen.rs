@@ -3,24 +3,24 @@
 use super::change::Change;
 use super::found;
 use super::leads::Leads;
-use crate::StudyError;
-use crate::diagnosis::content::diagnosis::{Diagnosis, Reason, Symptom};
-use crate::diagnosis::content::fix_table::Stress;
-use crate::diagnosis::diagnose;
-use crate::measure::key::MetricKey;
-use crate::measure::observed::per;
-use crate::record::RunRecord;
-use crate::trials::bench::Bench;
-use crate::trials::conditions::Conditions;
-use crate::trials::effort::Effort;
-use crate::trials::incident::{RunCost, screen_efforts};
-use crate::trials::outcome::Outcome;
-use crate::trials::ranking::UNNOTICED;
-use crate::trials::stress::{self, loss};
-use crate::trials::times::Times;
 use clock::Duration;
+use diagnosis::content::diagnosis::{Diagnosis, Reason, Symptom};
+use diagnosis::content::fix_table::Stress;
+use diagnosis::diagnose;
 use itertools::Itertools;
+use measure::key::MetricKey;
+use measure::observed::per;
 use model::{Event, EventId, LatencyQuantile, Model, QuantileLimits, Set, Step, timeline};
+use record::RunRecord;
+use record::error::StudyError;
+use trials::bench::Bench;
+use trials::conditions::Conditions;
+use trials::effort::Effort;
+use trials::incident::{RunCost, screen_efforts};
+use trials::outcome::Outcome;
+use trials::ranking::UNNOTICED;
+use trials::stress::{self, loss};
+use trials::times::Times;
 
 /// The seconds that are kept before an event and after an incident, so that queues and breakers are as they would be.
 const MARGINS_S: (f64, f64) = (5.0, 5.0);
@@ -29,10 +29,10 @@ const MAX_KEPT_SHARE: f64 = 0.7;
 
 /// How a run is shortened.
 #[derive(Clone, PartialEq, Debug, Default)]
-struct Cut {
-    conditions: Conditions,
+pub struct Cut {
+    pub conditions: Conditions,
     /// If quiet time is left out: the share of the measured time that is kept.
-    kept: Option<f64>,
+    pub kept: Option<f64>,
     /// Whether today's run misses an SLO for a time.
     is_slow: bool,
 }
@@ -229,7 +229,7 @@ fn root_causes(diagnosis: &Diagnosis) -> impl Iterator<Item = Reason> {
 /// The limits for a share of a run that has all of its slow requests. The p99 of the whole is the p90 of a tenth; a quantile
 /// that no model can state becomes the next stricter one if the run `is_slow`, and else the next laxer one.
 /// One that falls below the median is left to the confirmation.
-fn concentrated(limits: &QuantileLimits, kept: f64, is_slow: bool) -> QuantileLimits {
+pub fn concentrated(limits: &QuantileLimits, kept: f64, is_slow: bool) -> QuantileLimits {
     let moved = limits.iter().filter_map(|(quantile, limit)| {
         let probability = Some(1.0 - (1.0 - quantile.probability()) / kept)
             .filter(|probability| *probability >= 0.5)?;
@@ -262,7 +262,7 @@ fn has_slow_state(model: &Model) -> bool {
 }
 
 /// `None` if the run is short enough, or little of it can be left out.
-fn cut(model: &Model, diagnosis: &Diagnosis, warmup_s: f64, cost: RunCost) -> Option<Cut> {
+pub fn cut(model: &Model, diagnosis: &Diagnosis, warmup_s: f64, cost: RunCost) -> Option<Cut> {
     let (whole_s, timeline) = (model.run.duration.as_secs_f64(), timeline(model));
     let time = |seconds: f64| Duration::from_millis((seconds * 1e3).round() as u64);
     let is_slow = (diagnosis.incidents.iter())
@@ -342,48 +342,4 @@ fn cut(model: &Model, diagnosis: &Diagnosis, warmup_s: f64, cost: RunCost) -> Op
     let end_s = (ends.fold(0.0, f64::max) + MARGINS_S.1).min(whole_s) - removed_s;
     let kept = Some((end_s - short_warmup_s) / (whole_s - warmup_s));
     to(Times::given(time(short_warmup_s), time(end_s)), sets, kept)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::{Options, Progress};
-
-    /// Requests fail from 60 to 70 s and from 200 to 210 s. Margins of 5 s leave 40 s of the 300.
-    #[test]
-    fn quiet_time_is_left_out() {
-        let model = crate::testing::model(
-            "
-run: {duration: 300s, warmup: 20s}
-slo: {availability: 99%}
-services: {app: {endpoints: {get: []}}}
-workloads: {users: {target: app.get, arrivals: {deterministic: {rate: 10/s}}}}
-faults: [{at: 200s, for: 10s, errors: {service: app, ratio: 100%}}, {at: 60s, for: 10s, errors: {service: app, ratio: 100%}}]",
-        );
-        let diagnosis =
-            diagnose(&crate::run(&model, &Options::default(), &Progress::new()).unwrap());
-        let Cut {
-            conditions, kept, ..
-        } = cut(&model, &diagnosis, 20.0, RunCost(1_000_000)).unwrap();
-        let sets = conditions.sets();
-        let expected = [
-            "faults.1.at=5s",
-            "faults.0.at=25s",
-            "run.duration=40s",
-            "run.warmup=5s",
-        ];
-        assert_eq!(Vec::from_iter(sets.iter().map(Set::to_string)), expected);
-        assert_eq!(kept, Some(35.0 / 280.0));
-    }
-
-    #[test]
-    fn quantiles_allow_as_many_slow_requests_as_in_the_whole_run() {
-        use LatencyQuantile::{P50, P90, P95, P99};
-        let limit = clock::Duration::from_secs(1);
-        let limits = vec![(P50, limit), (P99, limit)];
-        assert_eq!(concentrated(&limits, 0.1, true), [(P90, limit)]);
-        assert_eq!(concentrated(&limits, 0.13, true), [(P95, limit)]);
-        assert_eq!(concentrated(&limits, 0.13, false), [(P90, limit)]);
-        assert_eq!(concentrated(&limits, 1.0, true), limits);
-    }
 }

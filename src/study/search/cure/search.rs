@@ -8,16 +8,16 @@ use super::found::{Found, Outcome, bases};
 use super::ladder::{HELPS, Ladder};
 use super::leads::Leads;
 use super::price::Hardware;
-use crate::StudyError;
-use crate::diagnosis::content::fix_table::{Screened, TriedChange};
-use crate::search::overlap;
-use crate::trials::baseline::KnownWarnings;
-use crate::trials::bench::Bench;
-use crate::trials::evaluate::fill;
+use crate::overlap;
+use diagnosis::content::fix_table::{Screened, TriedChange};
 use itertools::{Itertools, chain};
 use model::{Loaded, Set};
+use record::error::StudyError;
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use trials::baseline::KnownWarnings;
+use trials::bench::Bench;
+use trials::evaluate::fill;
 
 /// So many candidates are tried at a time, whatever the number of threads. The budget is checked between waves.
 const WAVE: usize = 4;

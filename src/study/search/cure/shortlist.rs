@@ -4,11 +4,11 @@ use super::change::{Change, Id, Lever, Prior};
 use super::found::Found;
 use super::screen::Screen;
 use super::trial::{Entry, Trial};
-use crate::StudyError;
-use crate::diagnosis::{Cure, CureOutcome, CureSearch, Effort};
-use crate::trials::ranking::Criterion;
+use diagnosis::{Cure, CureOutcome, CureSearch, Effort};
 use itertools::{Itertools, chain};
+use record::error::StudyError;
 use std::collections::BTreeSet;
+use trials::ranking::Criterion;
 
 /// The rows that the search may fill.
 pub(super) const MAX_FIXES: usize = 3;

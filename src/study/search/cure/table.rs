@@ -3,16 +3,17 @@
 //! `compare` takes a fix that changes a workload or an SLO for a scenario, so `today.yaml` does not repeat its row.
 
 use super::trial::{Entry, Trial};
-use crate::StudyError;
-use crate::diagnosis::content::fix_table::FixTable;
-use crate::record::advice::Unsaved;
-use crate::record::consequences::{Consequences, TableColumn};
-use crate::search::advice::latest;
-use crate::trials::consequences::Column;
-use crate::trials::outcome::Outcome;
+use crate::advice::latest;
+use diagnosis::content::fix_table::FixTable;
 use itertools::{Itertools, chain};
 use model::{Document, NO_CHANGE, Set};
+use record::advice::Unsaved;
+use record::consequences::{Consequences, TableColumn};
+use record::error::StudyError;
 use serde_json::Value;
+use trials::consequences::Column;
+use trials::consequences::consequences_of;
+use trials::outcome::Outcome;
 
 const HEADER: &str = "\
 # This command compares the fixes as their table does:
@@ -72,7 +73,7 @@ fn consequences(trial: &Trial<'_>, rows: &[&Entry<'_>]) -> Result<Consequences, 
     let conditions = today.cells.iter().map(|(stress, _)| stress.scenario());
     let scenarios = conditions.chain(priced.iter().map(|fault| &*fault.name));
     let scenarios = scenarios.map(str::to_owned).collect();
-    Ok(Consequences::of(&columns, scenarios, None, true))
+    Ok(consequences_of(&columns, scenarios, None, true))
 }
 
 fn experiment(Trial { fixer, file, .. }: &Trial<'_>, rows: &[&Entry<'_>]) -> Option<String> {

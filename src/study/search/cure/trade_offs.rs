@@ -3,17 +3,17 @@
 use super::change::{Change, Id};
 use super::changes::values_within;
 use super::price;
-use crate::measure::figures::times::Statistic;
-use crate::measure::key::{Figure, Kind};
-use crate::measure::lost_work::request_limit;
-use crate::record::edge;
-use crate::search::overlap;
-use crate::trials::baseline::{TOLERANCE, percent};
-use crate::trials::quantity::written;
-use crate::trials::ranking::UNNOTICED;
-use crate::trials::regression::{Judge, Regression, Rules, Shift, Worse, regressions};
-use crate::trials::variant::Variant;
+use crate::overlap;
+use measure::figures::times::Statistic;
+use measure::key::{Figure, Kind};
+use measure::lost_work::request_limit;
 use model::{Dimension, Loaded, Model, Source, Workload, has_disturbances, parse_quantity};
+use record::edge;
+use trials::baseline::{TOLERANCE, percent};
+use trials::quantity::written;
+use trials::ranking::UNNOTICED;
+use trials::regression::{Judge, Regression, Rules, Shift, Worse, regressions};
+use trials::variant::Variant;
 
 /// Users wait longer if their p99 rises by this factor and by these milliseconds.
 const LONGER_FACTOR: f64 = 2.0;

@@ -8,25 +8,26 @@ use super::ladder::HELPS;
 use super::price::Hardware;
 use super::screen::Screen;
 use super::trade_offs::{self, Scaling};
-use crate::StudyError;
-use crate::diagnosis::content::fix_table::{FixRow, Stress};
-use crate::diagnosis::{Cure, CuredFigure};
-use crate::measure::key::Figure;
-use crate::measure::objectives::compliance::at_stake;
-use crate::measure::objectives::{Judged, Verdict};
-use crate::search::advice::{Advice, Fix, ModelFile};
-use crate::search::assumptions::{left_open, try_ends};
-use crate::trials::baseline::{Cascade, KnownWarnings, TOLERANCE};
-use crate::trials::bench::Bench;
-use crate::trials::conditions::Conditions;
-use crate::trials::effort::Effort;
-use crate::trials::incident::{EVENTS_OF_ASSUMPTIONS, RunCost};
-use crate::trials::outcome::Outcome;
-use crate::trials::stress::{EXPLODES, Row, lasting_harm, of_slos, slower};
-use crate::trials::variant::Variant;
+use crate::advice::advise;
+use crate::advice::{Advice, Fix, ModelFile};
+use crate::assumptions::{left_open, try_ends};
+use diagnosis::content::fix_table::{FixRow, Stress};
+use diagnosis::{Cure, CuredFigure};
 use itertools::{Itertools, chain};
+use measure::key::Figure;
+use measure::objectives::compliance::at_stake;
+use measure::objectives::{Judged, Verdict};
 use model::{Loaded, Set};
+use record::error::StudyError;
 use stats::Summary;
+use trials::baseline::{Cascade, KnownWarnings, TOLERANCE};
+use trials::bench::Bench;
+use trials::conditions::Conditions;
+use trials::effort::Effort;
+use trials::incident::{EVENTS_OF_ASSUMPTIONS, RunCost};
+use trials::outcome::Outcome;
+use trials::stress::{EXPLODES, Row, lasting_harm, of_slos, slower};
+use trials::variant::Variant;
 
 /// If fresh seeds need more than those of the search, so many larger amounts are tried.
 const MAX_CLIMBS: usize = 3;
@@ -388,9 +389,7 @@ impl<'a> Trial<'a> {
         fix.cure = Cure {
             fix: Fix {
                 drawbacks: drawbacks.collect(),
-                ..change.fix(Advice::new(self.file, &change.folded(&self.bench), |_| {
-                    true
-                }))
+                ..change.fix(advise(self.file, &change.folded(&self.bench), |_| true))
             },
             ids: change
                 .levers()

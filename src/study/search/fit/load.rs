@@ -1,19 +1,19 @@
 //! Figures that were measured under another load than that of the model.
 
 use super::Target;
-use crate::StudyError;
-use crate::measure::metrics::{Unit, require_metric};
-use crate::measure::wanted::Wanted;
-use crate::record::replication::summary;
-use crate::search::validation::{CheckedFigure, KnownAnswer};
-use crate::trials::bench::ModelBench;
-use crate::trials::conditions::{Conditions, LoadLevel};
-use crate::trials::effort::Effort;
-use crate::trials::evaluate::each;
-use crate::trials::progress::Progress;
-use crate::trials::times::Times;
+use crate::validation::{CheckedFigure, KnownAnswer};
 use clock::Duration;
+use measure::metrics::{Unit, require_metric};
+use measure::wanted::Wanted;
 use model::{Model, Source};
+use record::error::StudyError;
+use record::replication::summary;
+use trials::bench::ModelBench;
+use trials::conditions::{Conditions, LoadLevel};
+use trials::effort::Effort;
+use trials::evaluate::each;
+use trials::progress::Progress;
+use trials::times::Times;
 
 /// A load, and the figures that were measured under it.
 #[derive(Clone, Debug)]

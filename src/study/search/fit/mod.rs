@@ -11,23 +11,23 @@ mod search;
 
 pub use load::{MeasuredLoad, compare};
 
-use crate::StudyError;
-use crate::measure::key::{Kind, MetricKey};
-use crate::measure::metrics::{Metric, Unit, require_metric};
-use crate::measure::wanted::Wanted;
-use crate::record::replication::summary;
-use crate::search::validation::{CheckedFigure, KnownAnswer};
-use crate::trials::bench::ModelBench;
-use crate::trials::effort::Effort;
-use crate::trials::knob::Knob;
-use crate::trials::progress::Progress;
-use crate::trials::times::Times;
+use crate::validation::{CheckedFigure, KnownAnswer};
 use clock::Duration;
+use measure::key::{Kind, MetricKey};
+use measure::metrics::{Metric, Unit, require_metric};
+use measure::wanted::Wanted;
 use model::{Model, Set};
+use record::error::StudyError;
+use record::replication::summary;
 use schemars::JsonSchema;
 use search::Search;
 use serde::Serialize;
 use std::collections::BTreeMap;
+use trials::bench::ModelBench;
+use trials::effort::Effort;
+use trials::knob::Knob;
+use trials::progress::Progress;
+use trials::times::Times;
 
 /// The maximum number of unknown values: each one more makes the search longer, and the result less sure.
 pub const MOST_UNKNOWN: usize = 6;
@@ -285,6 +285,3 @@ fn least_error(expected: f64, unit: Unit) -> f64 {
         _ => SHARE * expected.abs(),
     }
 }
-
-#[cfg(test)]
-mod tests;

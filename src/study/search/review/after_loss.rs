@@ -3,23 +3,23 @@
 use super::setup::Setup;
 use super::timeline::OutageAfterLoss;
 use super::{Case, Cell, Headroom, LoadRow, ReviewPlan};
-use crate::StudyError;
-use crate::measure::cascade::windows_before;
-use crate::measure::exhausted::SATURATED;
-use crate::measure::history::{History, all_recovered};
-use crate::search::capacity::estimate;
-use crate::search::losses::{moving, unaware};
-use crate::search::size::{Demand, Survive};
-use crate::trials::conditions::Conditions;
-use crate::trials::effort::Effort;
-use crate::trials::follow::Following;
-use crate::trials::loss::Loss;
-use crate::trials::times::Times;
+use crate::capacity::estimate;
+use crate::losses::{moving, unaware};
+use crate::size::{Demand, Survive};
 use clock::{Duration, Instant};
 use itertools::Itertools;
+use measure::cascade::windows_before;
+use measure::exhausted::SATURATED;
+use measure::history::{History, all_recovered};
 use model::{Model, Place, ServiceId, Set};
+use record::error::StudyError;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use trials::conditions::Conditions;
+use trials::effort::Effort;
+use trials::follow::Following;
+use trials::loss::Loss;
+use trials::times::Times;
 
 /// An outage is watched for at most so long, in windows of the second time.
 const MAX_WATCHED: Duration = Duration::from_secs(20 * 60);

@@ -1,9 +1,9 @@
 //! The instances that autoscalers run at a steady load. Runs start with these, and so need not wait for them.
 
-use crate::measure::exhausted::QUEUEING;
-use crate::measure::key::Figure;
-use crate::trials::variant::Variant;
+use measure::exhausted::QUEUEING;
+use measure::key::Figure;
 use model::{ScaleMetric, Service, ServiceId};
+use trials::variant::Variant;
 
 /// By service: the instances that a load keeps busy, and those whose workers it holds.
 #[derive(Clone, Default)]

@@ -5,15 +5,15 @@ use super::planner::Planner;
 use super::proposal::{Kind, Proposal, merged};
 use super::setup::Setup;
 use super::{Concern, NotRecommended, Rejection};
-use crate::StudyError;
-use crate::record::Estimate;
-use crate::search::assumptions::try_ends;
-use crate::search::cure::Fixer;
-use crate::trials::conditions::Conditions;
-use crate::trials::regression::{Rules, regressions};
-use crate::trials::variant::Variant;
+use crate::assumptions::try_ends;
+use crate::cure::Fixer;
 use itertools::Itertools;
 use model::{Assumption, Set};
+use record::Estimate;
+use record::error::StudyError;
+use trials::conditions::Conditions;
+use trials::regression::{Rules, regressions};
+use trials::variant::Variant;
 
 /// A change must improve a figure by this share of it.
 const MIN_GAIN: f64 = 0.05;

@@ -4,13 +4,13 @@ use super::profile::{Rates, corners};
 use super::ramp::Rise;
 use super::setup::Setup;
 use super::{Headroom, Ramp};
-use crate::StudyError;
-use crate::search::rounded;
-use crate::trials::peak::at_peak;
+use crate::rounded;
 use clock::{Duration, Instant};
+use record::error::StudyError;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use trials::peak::at_peak;
 
 const HOUR_S: f64 = 3600.0;
 const HOURS: f64 = 24.0;

@@ -2,19 +2,19 @@
 
 use super::setup::Setup;
 use super::{Case, Dependency, Effect, Review, Trouble};
-use crate::StudyError;
-use crate::measure::figures::times::Statistic;
-use crate::measure::key::{Figure, Kind};
-use crate::record::Verdict;
-use crate::search::catalogue::{self, Entry, Stage, Way};
-use crate::trials::conditions::Conditions;
-use crate::trials::effort::Effort;
-use crate::trials::outcome::Outcome;
-use crate::trials::peak::scaled_out;
-use crate::trials::variant::Variant;
+use crate::catalogue::{self, Entry, Stage, Way};
+use measure::figures::times::Statistic;
+use measure::key::{Figure, Kind};
 use model::Place;
+use record::Verdict;
+use record::error::StudyError;
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry::Vacant;
+use trials::conditions::Conditions;
+use trials::effort::Effort;
+use trials::outcome::Outcome;
+use trials::peak::scaled_out;
+use trials::variant::Variant;
 
 /// The most dependencies that are tried: those with the most calls.
 const MAX_DEPENDENCIES: usize = 40;

@@ -3,12 +3,12 @@
 use super::loads::is_deployed;
 use super::setup::Setup;
 use super::{Command, Level, Review, ReviewPlan};
-use crate::search::advice::ModelFile;
-use crate::search::shell::command_line;
-use crate::search::{price, rounded};
-use crate::trials::load::Load;
-use crate::trials::peak::{at_peak, scaling};
+use crate::advice::ModelFile;
+use crate::shell::command_line;
+use crate::{price, rounded};
 use model::{Loaded, Set};
+use trials::load::Load;
+use trials::peak::{at_peak, scaling};
 
 /// What the model or the question lacks, and how to add it.
 pub(super) fn lacks(own: &Loaded, record: &Review, plan: &ReviewPlan) -> Vec<String> {

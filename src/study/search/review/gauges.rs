@@ -5,18 +5,18 @@ use super::chooser::{Gain, Gauge, Gauged, Seeds};
 use super::proposal::{Proposal, Troubled};
 use super::risks::{Class, Classes, costliest};
 use super::setup::Setup;
-use crate::StudyError;
-use crate::measure::objectives::Judgement;
-use crate::record::Verdict;
-use crate::search::capacity::{Bounded, estimate};
-use crate::search::catalogue::{Entry, catalogue};
-use crate::search::weakest::{Costs, Weakest};
-use crate::trials::effort::Effort;
-use crate::trials::stress::lost_work;
+use crate::capacity::{Bounded, estimate};
+use crate::catalogue::{Entry, catalogue};
+use crate::weakest::{Costs, Weakest};
+use measure::objectives::Judgement;
 use model::Set;
+use record::Verdict;
+use record::error::StudyError;
 use stats::Paired;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
+use trials::effort::Effort;
+use trials::stress::lost_work;
 
 use std::rc::Rc;
 

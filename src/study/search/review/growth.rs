@@ -21,12 +21,12 @@ pub struct Growth {
 
 impl Growth {
     /// The factor of so many months.
-    pub(super) fn after(self, months: f64) -> f64 {
+    pub fn after(self, months: f64) -> f64 {
         libm::pow(self.monthly, months)
     }
 
     /// The months until the load has grown by this factor; 0 for a factor below 1, and `None` if it never does.
-    pub(super) fn months_until(self, factor: f64) -> Option<f64> {
+    pub fn months_until(self, factor: f64) -> Option<f64> {
         match factor {
             ..1.0 => Some(0.0),
             _ => (self.monthly > 1.0).then(|| libm::log(factor) / libm::log(self.monthly)),
@@ -76,33 +76,6 @@ impl Growth {
                 "write a share per `week`, `month`, `quarter` or `year`, such as `5%/month`, `-2%/month` or `buyers=8%/month`"
                     .to_owned(),
             ),
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn growth_compounds() {
-        let growth = |text: &str| text.parse::<Growth>();
-        let doubling = growth("100 % / year").unwrap();
-        assert!((doubling.months_until(4.0).unwrap() - 24.0).abs() < 1e-9);
-        assert!((growth("10%/quarter").unwrap().after(6.0) - 1.21).abs() < 1e-9);
-        assert_eq!(doubling.months_until(0.5), Some(0.0));
-        assert!((growth("-50%/quarter").unwrap().after(6.0) - 0.25).abs() < 1e-9);
-        assert_eq!(growth("0%/month").unwrap().months_until(1.1), None);
-        for wrong in [
-            "5%",
-            "5/month",
-            "-100%/year",
-            "-50%/month",
-            "NaN%/year",
-            "inf%/year",
-            "5%/day",
-        ] {
-            assert!(growth(wrong).is_err(), "{wrong}");
         }
     }
 }

@@ -4,23 +4,23 @@
 //! load at which nothing queues. What happens there too is allowed from then on, and what the load adds to it still counts.
 
 use super::setup::Setup;
-use crate::StudyError;
-use crate::measure::exhausted::QUEUEING;
-use crate::measure::objectives::compliance::holds;
-use crate::measure::objectives::{Objective, ObjectiveVerdict, objectives_of};
-use crate::record::Harm;
-use crate::search::bottleneck::most_utilized;
-use crate::search::size::Trial;
-use crate::trials::baseline::{TOLERANCE, percent};
-use crate::trials::bench::Bench;
-use crate::trials::conditions::{Conditions, LoadLevel, Lost};
-use crate::trials::effort::{Depth, Effort};
-use crate::trials::loss::Loss;
-use crate::trials::outcome::Outcome;
-use crate::trials::quantity::significant;
-use crate::trials::times::Times;
+use crate::bottleneck::most_utilized;
+use crate::size::Trial;
+use measure::exhausted::QUEUEING;
+use measure::objectives::compliance::holds;
+use measure::objectives::{Objective, ObjectiveVerdict, objectives_of};
 use model::Model;
+use record::Harm;
+use record::error::StudyError;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use trials::baseline::{TOLERANCE, percent};
+use trials::bench::Bench;
+use trials::conditions::{Conditions, LoadLevel, Lost};
+use trials::effort::{Depth, Effort};
+use trials::loss::Loss;
+use trials::outcome::Outcome;
+use trials::quantity::significant;
+use trials::times::Times;
 
 /// The shares of a test's load at which its harm is sought. The next is taken while requests still queue.
 const LOW_LOAD_SHARES: [f64; 3] = [0.25, 0.06, 0.015];

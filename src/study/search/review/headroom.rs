@@ -3,18 +3,18 @@
 use super::harms::{When, only_missed_harms};
 use super::setup::Setup;
 use super::{Case, Fill, Headroom, LoadRow, ReviewPlan};
-use crate::StudyError;
-use crate::record::Verdict;
-use crate::search::assumptions::{Assumed, Ranges};
-use crate::search::bottleneck::{is_consumer, resources};
-use crate::search::capacity::question::CapacityQuestion;
-use crate::search::capacity::{Bottleneck, Capacity, CapacityPlan, Limit, LoadRecord, Resource};
-use crate::search::size::Demand;
-use crate::trials::effort::{Depth, Effort};
-use crate::trials::peak::{scaled_out, scaling};
-use crate::trials::quantity::significant;
+use crate::assumptions::{Assumed, Ranges};
+use crate::bottleneck::{is_consumer, resources};
+use crate::capacity::question::CapacityQuestion;
+use crate::capacity::{Bottleneck, Capacity, CapacityPlan, Limit, LoadRecord, Resource};
+use crate::size::Demand;
 use itertools::Itertools;
 use model::{Model, is_stateful};
+use record::Verdict;
+use record::error::StudyError;
+use trials::effort::{Depth, Effort};
+use trials::peak::{scaled_out, scaling};
+use trials::quantity::significant;
 
 /// The width of the interval of a capacity, as a share of it.
 const WITHIN: f64 = 0.08;

@@ -4,18 +4,18 @@ use super::planner::Planner;
 use super::setup::Setup;
 use super::timeline::BusiestMonth;
 use super::{Case, Cell, DeploymentCause, Level, LoadRow, Plan, Review, ReviewPlan};
-use crate::StudyError;
-use crate::diagnosis::explain_and_diagnose;
-use crate::record::{Verdict, edge};
-use crate::search::catalogue::{self, DEPLOYMENTS, Kind, Stage, catalogue, yaml};
+use crate::catalogue::{self, DEPLOYMENTS, Kind, Stage, catalogue, yaml};
+use diagnosis::explain_and_diagnose;
+use record::error::StudyError;
+use record::{Verdict, edge};
 
-use crate::search::size::{Rigor, Survive, Tested};
-use crate::trials::load::Load;
-use crate::trials::quantity::significant;
+use crate::size::{Rigor, Survive, Tested};
 use clock::Duration;
 use itertools::Itertools;
 use model::{Model, Set, is_stateful};
 use std::cmp::Reverse;
+use trials::load::Load;
+use trials::quantity::significant;
 
 /// The mean load has a row of its own below this share of the peak.
 const LOWER: f64 = 0.9;

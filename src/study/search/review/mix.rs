@@ -4,14 +4,14 @@ use super::ReviewPlan;
 use super::autoscaling::Work;
 use super::headroom::is_same_resource;
 use super::setup::Setup;
-use crate::StudyError;
-use crate::record::bottleneck::Bottleneck;
-use crate::search::advice::latest;
-use crate::search::size::Demand;
-use crate::trials::quantity::number;
+use crate::advice::latest;
+use crate::size::Demand;
 use itertools::Itertools;
 use model::Set;
+use record::bottleneck::Bottleneck;
+use record::error::StudyError;
 use std::cmp::Ordering;
+use trials::quantity::number;
 
 /// Shares of a mix that differ by less than this part of them are the same.
 const SAME_SHARE_WITHIN: f64 = 1e-9;

@@ -10,10 +10,10 @@ mod autoscaling;
 mod chooser;
 mod day;
 mod dependencies;
-pub(crate) mod forecast;
+pub mod forecast;
 mod gaps;
 mod gauges;
-pub(crate) mod growth;
+pub mod growth;
 mod harms;
 mod headroom;
 mod loads;
@@ -37,7 +37,7 @@ mod safeguards;
 mod savings;
 mod setup;
 mod steps;
-pub(crate) mod timeline;
+pub mod timeline;
 
 pub use after_loss::CapacityAfterLoss;
 pub use day::{Day, Hour};
@@ -51,20 +51,18 @@ pub use ramp::Ramp;
 pub use recommendation::*;
 pub use record::*;
 
-use crate::StudyError;
-use crate::diagnosis::explain;
-use crate::measure::figures::times::Statistic;
-use crate::measure::key::{Figure, Kind, MetricKey};
-use crate::measure::objectives::{Verdict, objectives_of};
-use crate::search::advice::ModelFile;
-use crate::search::assumptions::{Assumed, Ranges, of_run};
-use crate::search::size::Demand;
-use crate::search::size::Survive;
-use crate::trials::progress::Progress;
-use crate::trials::quantity::significant;
-use crate::trials::variant::Variant;
+use crate::advice::ModelFile;
+use crate::assumptions::untried_ranges;
+use crate::assumptions::{Assumed, of_run};
+use crate::size::Demand;
+use crate::size::Survive;
+use ::record::error::StudyError;
+use diagnosis::explain;
 use gauges::OfCapacity;
 use itertools::Itertools;
+use measure::figures::times::Statistic;
+use measure::key::{Figure, Kind, MetricKey};
+use measure::objectives::{Verdict, objectives_of};
 use mix::MonthLoad;
 use model::{Loaded, Set, Template};
 use overload::Surge;
@@ -72,6 +70,9 @@ use planner::Planner;
 use recommend::Adviser;
 use setup::{Part, Setup};
 use std::cmp::Reverse;
+use trials::progress::Progress;
+use trials::quantity::significant;
+use trials::variant::Variant;
 
 /// Changes are tried against the model's own faults if its run has at most this many events.
 const MAX_OWN_EVENTS: f64 = 5e6;
@@ -136,7 +137,7 @@ pub fn review(
         nodes: nodes(&calm),
         needs: setup.needs([(MonthLoad::today(&setup), &[]); 2]),
         system: run.topology.clone(),
-        assumptions: Ranges::untried(&[Assumed::new(template, file.sets, loaded)]),
+        assumptions: untried_ranges(&[Assumed::new(template, file.sets, loaded)]),
         seed: loaded.model.run.seed,
         skipped_risks: plan.skips_risks,
         ..Review::default()

@@ -2,13 +2,13 @@
 
 use super::mix::MonthLoad;
 use super::setup::Setup;
-use crate::diagnosis::Price;
-use crate::search::cure::{Hardware, nodes_on_demand};
-use crate::search::{price, rounded};
-use crate::trials::quantity::{number, significant};
+use crate::cure::{Hardware, nodes_on_demand};
+use crate::{price, rounded};
+use diagnosis::Price;
 use model::{Model, Scheduling, Set};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use trials::quantity::{number, significant};
 
 /// A service with a `cpu_share` and without `cores` is simulated with this many.
 const UNLIMITED_CORES: f64 = 1e6;

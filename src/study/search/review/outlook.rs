@@ -6,10 +6,10 @@ use super::mix::{MonthLoad, first_month};
 use super::planner::Planner;
 use super::timeline::{FillAfterLoss, PlannedWorkload};
 use super::{Fill, Headroom, ReviewPlan};
-use crate::StudyError;
-use crate::search::rounded;
-use crate::search::size::{Supply, Survive};
+use crate::rounded;
+use crate::size::{Supply, Survive};
 use model::Model;
+use record::error::StudyError;
 
 impl Planner<'_> {
     /// All that have a rate.

@@ -2,21 +2,21 @@
 
 use super::setup::{Setup, time};
 use super::{Headroom, Overload, Retries};
-use crate::StudyError;
-use crate::measure::cascade::before_faults;
-use crate::measure::causes::calls;
-use crate::measure::history::{History, all_recovered};
-use crate::measure::key::{Figure, Kind};
-use crate::measure::objectives::Judged;
-use crate::measure::schedule::Schedule;
-use crate::search::bottleneck::bottleneck;
-use crate::trials::effort::Effort;
-use crate::trials::quantity::significant;
-use crate::trials::times::to_judge;
-use crate::trials::variant::Variant;
+use crate::bottleneck::bottleneck;
 use clock::{Duration, Instant};
 use itertools::Itertools;
+use measure::cascade::before_faults;
+use measure::causes::calls;
+use measure::history::{History, all_recovered};
+use measure::key::{Figure, Kind};
+use measure::objectives::Judged;
+use measure::schedule::Schedule;
 use model::{Set, Workload};
+use record::error::StudyError;
+use trials::effort::Effort;
+use trials::quantity::significant;
+use trials::times::to_judge;
+use trials::variant::Variant;
 
 /// The factor of the surge.
 pub const SURGE: f64 = 2.0;

@@ -5,13 +5,13 @@ use super::gauges::OfCapacity;
 use super::mix::MonthLoad;
 use super::planner::Planner;
 use super::proposal::{Kind, Proposal};
-use crate::StudyError;
-use crate::search::advice::{Settings, settings};
-use crate::search::cure::{Change, listed};
-use crate::search::size::{Survive, Trial};
-use crate::trials::quantity::significant;
+use crate::advice::{Settings, settings};
+use crate::cure::{Change, listed};
+use crate::size::{Survive, Trial};
+use record::error::StudyError;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use trials::quantity::significant;
 
 /// What has to be bought now and until the horizon. Its costs are those of the instances that run at the peak, before any `savings`.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]

@@ -8,13 +8,13 @@ use super::gauges::OfCapacity;
 use super::mix::MonthLoad;
 use super::planner::Planner;
 use super::timeline::PlanTimeline;
-use crate::StudyError;
-use crate::measure::exhausted::{QUEUEING, SATURATED};
-use crate::search::advice::latest;
-use crate::search::rounded;
-use crate::search::size::{Supply, Survive};
+use crate::advice::latest;
+use crate::rounded;
+use crate::size::{Supply, Survive};
 use itertools::chain;
+use measure::exhausted::{QUEUEING, SATURATED};
 use model::{Model, Set};
+use record::error::StudyError;
 
 /// A search for a capacity begins at no more than this multiple of the planned load: runs beyond the capacity cost most.
 const MAX_EXPECTED: f64 = 2.0;

@@ -11,16 +11,16 @@ use super::proposal::Proposal;
 use super::ramp::Rise;
 use super::setup::Setup;
 use super::{Case, Ramp, Review, ReviewPlan};
-use crate::StudyError;
-use crate::measure::exhausted::{NEARLY_ALL, SATURATED};
-use crate::search::advice::latest;
-use crate::search::bottleneck::is_consumer;
-use crate::search::size::{
+use crate::advice::latest;
+use crate::bottleneck::is_consumer;
+use crate::size::{
     Demand, Rigor, Running, Search, SizedKnob, Supply, Survive, Tester, Trial, instances,
     other_change, redundancy,
 };
 use itertools::Itertools;
+use measure::exhausted::{NEARLY_ALL, SATURATED};
 use model::{Discovery, Model, ServiceId, Set};
+use record::error::StudyError;
 use std::cell::RefCell;
 use std::sync::Arc;
 

@@ -2,13 +2,13 @@
 
 use super::autoscaling::Work;
 use super::setup::Setup;
-use crate::StudyError;
-use crate::search::bottleneck::most_utilized;
-use crate::search::capacity::Bottleneck;
-use crate::trials::effort::Effort;
+use crate::bottleneck::most_utilized;
+use crate::capacity::Bottleneck;
 use clock::{Duration, Instant};
 use itertools::Itertools;
 use model::{Model, RateProfile, RateSegment, Source};
+use record::error::StudyError;
+use trials::effort::Effort;
 
 /// Two mixes are the same if no workload's share differs by more than this part of it.
 const SAME_MIX: f64 = 0.01;

@@ -1,15 +1,16 @@
 //! A change that a review may recommend, and the searches that find them.
 
 use super::setup::Setup;
-use crate::StudyError;
-use crate::search::advice::{Advice, ModelFile};
-use crate::search::catalogue::DEPLOYMENTS;
-use crate::search::cure::{Budget, Change, Id, Leads, Lever, Outcome, Recipe, Search};
-use crate::search::overlap;
-use crate::trials::bench::Bench;
-use crate::trials::quantity::number;
+use crate::advice::advise;
+use crate::advice::{Advice, ModelFile};
+use crate::catalogue::DEPLOYMENTS;
+use crate::cure::{Budget, Change, Id, Leads, Lever, Outcome, Recipe, Search};
+use crate::overlap;
 use itertools::Itertools;
 use model::{Model, Set};
+use record::error::StudyError;
+use trials::bench::Bench;
+use trials::quantity::number;
 
 /// The events of a search at the usual effort, once it has a fix and at most.
 const WORK: (f64, f64) = (3e6, 7e6);
@@ -174,5 +175,5 @@ pub(super) fn merged<'p>(
 /// A deployment that was only added to try a rollback is no part of it.
 pub(super) fn advice(file: ModelFile<'_>, sets: &[Set]) -> Advice {
     let sets = sets.iter().filter(|set| set.path != DEPLOYMENTS).cloned();
-    Advice::new(file, &sets.collect_vec(), |_| true)
+    advise(file, &sets.collect_vec(), |_| true)
 }

@@ -5,12 +5,12 @@ use super::needs::stated_cores;
 use super::planner::{Addition, Planner};
 use super::timeline::*;
 use super::{Review, ReviewPlan};
-use crate::StudyError;
-use crate::measure::exhausted::QUEUEING;
-use crate::search::rounded;
-use crate::search::size::{Supply, Survive, Unit};
+use crate::rounded;
+use crate::size::{Supply, Survive, Unit};
 use itertools::Itertools;
+use measure::exhausted::QUEUEING;
 use model::{Model, Set, Sharing};
+use record::error::StudyError;
 
 /// The changes of one resource, or one fix.
 #[derive(Clone)]

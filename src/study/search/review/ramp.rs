@@ -4,20 +4,20 @@ use super::autoscaling::Work;
 use super::harms::When;
 use super::profile::{Rates, corners, follow};
 use super::setup::Setup;
-use crate::StudyError;
-use crate::measure::objectives::ObjectiveVerdict;
-use crate::search::bottleneck::bottleneck;
-use crate::search::rounded;
-use crate::trials::effort::Effort;
-use crate::trials::peak::scaling;
-use crate::trials::pilot::fixed_warmup;
-use crate::trials::scales::scaling as scaling_time;
-use crate::trials::times::Times;
+use crate::bottleneck::bottleneck;
+use crate::rounded;
 use clock::{Duration, Instant};
 use itertools::Itertools;
+use measure::objectives::ObjectiveVerdict;
 use model::{Model, Set};
+use record::error::StudyError;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use trials::effort::Effort;
+use trials::peak::scaling;
+use trials::pilot::fixed_warmup;
+use trials::scales::scaling as scaling_time;
+use trials::times::Times;
 
 /// A long ramp is first run in so many times the reaction time of the autoscalers. If they lag, it is run as slowly as
 /// so many events allow.

@@ -8,15 +8,15 @@ use super::proposal::{Kind as Does, Proposal, Troubled, advice, merged, proposal
 use super::risks::Classes;
 use super::setup::{Part, Setup};
 use super::{Concern, Overload, Recommendation, Review, Together, WithinBudget, loads, safeguards};
-use crate::StudyError;
-use crate::diagnosis::Price;
-use crate::search::catalogue::{DEPLOYMENTS, Kind};
-use crate::trials::stress::lost_work;
+use crate::catalogue::{DEPLOYMENTS, Kind};
+use diagnosis::Price;
+use record::error::StudyError;
+use trials::stress::lost_work;
 
-use crate::trials::bench::Bench;
-use crate::trials::effort::Effort;
-use crate::trials::regression::{Rules, Worse, regressions};
-use crate::trials::variant::Variant;
+use trials::bench::Bench;
+use trials::effort::Effort;
+use trials::regression::{Rules, Worse, regressions};
+use trials::variant::Variant;
 
 use itertools::Itertools;
 use model::Set;

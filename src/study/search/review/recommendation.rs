@@ -1,9 +1,9 @@
 //! The changes that a review recommends, those that it does not, and what its patch achieves.
 
 use super::{Concern, LoadRow, Overload};
-use crate::record::Estimate;
-use crate::record::keywords::keywords;
-use crate::search::advice::{Advice, Fix};
+use crate::advice::{Advice, Fix};
+use record::Estimate;
+use record::keywords;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

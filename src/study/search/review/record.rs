@@ -2,16 +2,16 @@
 
 use super::timeline::{OutageAfterLoss, PlanTimeline};
 use super::{CapacityAfterLoss, Day, Month, Need, NotRecommended, Plan, Recommendation, Together};
-use crate::measure::objectives::{Objective, ObjectiveVerdict};
-use crate::record::Topology;
-use crate::record::keywords::keywords;
-use crate::record::unit::Unit;
-use crate::search::advice::Advice;
-use crate::search::assumptions::Ranges;
-use crate::search::capacity::{Bottleneck, Capacity};
-use crate::search::size::{Survive, Trial};
-use crate::search::validation::CheckedFigure;
-use crate::search::weakest::Weakest;
+use crate::advice::Advice;
+use crate::assumptions::Ranges;
+use crate::capacity::{Bottleneck, Capacity};
+use crate::size::{Survive, Trial};
+use crate::validation::CheckedFigure;
+use crate::weakest::Weakest;
+use measure::objectives::{Objective, ObjectiveVerdict};
+use record::Topology;
+use record::keywords;
+use record::unit::Unit;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -290,7 +290,7 @@ impl Measurements {
         });
         Self {
             figures: kept.collect(),
-            median_error: crate::search::validation::median_error(figures),
+            median_error: crate::validation::median_error(figures),
             undecided,
         }
     }

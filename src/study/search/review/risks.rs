@@ -2,13 +2,13 @@
 
 use super::proposal::{Kind as Does, Proposal};
 use super::setup::Setup;
-use crate::StudyError;
-use crate::search::catalogue::{Entry, Kind, Scope, catalogue};
-use crate::search::weakest::{Weakest, WeakestOutcome, WeakestPlan, weakest};
-use crate::trials::effort::Depth;
+use crate::catalogue::{Entry, Kind, Scope, catalogue};
+use crate::weakest::{Weakest, WeakestOutcome, WeakestPlan, weakest};
 use itertools::Itertools;
 use model::{Loaded, ServiceId};
+use record::error::StudyError;
 use std::collections::BTreeMap;
+use trials::effort::Depth;
 
 /// The share of the usual effort of `weakest` that the ranking gets. It is enough to try the likeliest faults once.
 const EFFORT: f64 = 0.1;

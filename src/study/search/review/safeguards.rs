@@ -4,10 +4,10 @@
 use super::DeploymentCause;
 use super::proposal::{Kind, Proposal};
 use super::setup::Setup;
-use crate::measure::topology::falls_back;
+use measure::topology::falls_back;
 
-use crate::search::catalogue::{self, DEPLOYMENTS, catalogue, yaml};
-use crate::search::cure::{Change, Id, Lever, Recipe, listed, moved};
+use crate::catalogue::{self, DEPLOYMENTS, catalogue, yaml};
+use crate::cure::{Change, Id, Lever, Recipe, listed, moved};
 use itertools::Itertools;
 use model::{
     CallSite, Caller, EndpointKind, EventId, Loaded, Model, RollbackMode, Set, Step, Target,

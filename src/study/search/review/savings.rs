@@ -9,14 +9,14 @@ use super::planner::Planner;
 use super::timeline::{
     NotSized, NotSizedReason, Purchase, PurchaseReason, PurchasedAmount, PurchasedUnit,
 };
-use crate::StudyError;
-use crate::measure::exhausted::QUEUEING;
-use crate::search::advice::latest;
-use crate::search::size::{Rigor, Search, Survive, Tester, scales_out, zones_in_use};
-use crate::search::{is_within, price};
-use crate::trials::quantity::number;
+use crate::advice::latest;
+use crate::size::{Rigor, Search, Survive, Tester, scales_out, zones_in_use};
+use crate::{is_within, price};
 use itertools::Itertools;
+use measure::exhausted::QUEUEING;
 use model::Set;
+use record::error::StudyError;
+use trials::quantity::number;
 
 impl<'a> Planner<'a> {
     /// By month, what neither it nor a later one needs. Nothing is given back only to be bought again.

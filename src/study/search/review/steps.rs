@@ -5,10 +5,10 @@ use super::needs::stated_cores;
 use super::planner::Planner;
 use super::proposal::advice;
 use super::timeline::{PlanStep, PurchasedAmount, PurchasedUnit};
-use crate::StudyError;
-use crate::search::advice::latest;
+use crate::advice::latest;
 use itertools::Itertools;
 use model::Model;
+use record::error::StudyError;
 
 impl Planner<'_> {
     /// One for each month whose system differs from that of the month before.

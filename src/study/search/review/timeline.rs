@@ -4,9 +4,9 @@
 
 use super::forecast::{ForecastColumn, HORIZON_MONTHS};
 use super::{Case, LoadRow, Month, Review};
-use crate::record::keywords::keywords;
-use crate::search::advice::Advice;
-use crate::search::size::Trial;
+use crate::advice::Advice;
+use crate::size::Trial;
+use record::keywords;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

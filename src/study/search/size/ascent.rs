@@ -4,11 +4,11 @@ use super::knobs::{Kind, Point, SizedKnob};
 use super::search::{Found, SMALLER, Search};
 use super::supply::{Supply, Unit, scales_out};
 use super::{Survive, Trial};
-use crate::measure::exhausted::{NEARLY_ALL, QUEUEING};
-use crate::search::bottleneck::is_short;
-use crate::search::with;
+use crate::bottleneck::is_short;
+use crate::with;
 use clock::Duration;
 use itertools::Itertools;
+use measure::exhausted::{NEARLY_ALL, QUEUEING};
 use model::Model;
 
 /// Requests hardly wait for a resource that is less utilized.

@@ -4,9 +4,9 @@ use super::knobs::{Point, sets};
 use super::search::Search;
 use super::tester::Rigor;
 use super::{Size, SizeOutcome, Sizing};
-use crate::StudyError;
-use crate::search::assumptions::{left_open, try_ends};
+use crate::assumptions::{left_open, try_ends};
 use model::Set;
+use record::error::StudyError;
 
 /// The events for all assumptions.
 const BUDGET: u64 = 80_000_000;

@@ -3,8 +3,8 @@
 use super::Demand;
 use super::knobs::{Kind, SizedKnob};
 use super::{Container, Cores};
-use crate::trials::quantity::number;
 use model::{Loaded, Model, ServiceId, Set};
+use trials::quantity::number;
 
 /// A request is this many times what an instance uses on average, in hundredths of a core.
 const RESERVE: f64 = 1.1;

@@ -3,12 +3,12 @@
 use super::Survive;
 use super::containers::node_cores;
 use super::supply::{Supply, Unit};
-use crate::measure::key::{Figure, Kind};
-use crate::record::bottleneck::Resource;
-use crate::search::bottleneck::resources;
-use crate::trials::variant::Variant;
+use crate::bottleneck::resources;
 use clock::Duration;
+use measure::key::{Figure, Kind};
 use model::Model;
+use record::bottleneck::Resource;
+use trials::variant::Variant;
 
 /// What the work of a model needs.
 #[derive(Clone, Debug, Default)]

@@ -2,15 +2,15 @@
 
 use super::containers::Request;
 use super::supply::{Supply, Unit};
-use crate::StudyError;
-use crate::record::bottleneck::{Bottleneck, Limit, Resource};
-use crate::search::price;
-use crate::trials::bench::Bench;
-use crate::trials::knob::Knob;
-use crate::trials::quantity::{number, written};
+use crate::price;
 use model::{Dimension, Loaded, Model, Placement, Set, is_stateful, parse_quantity};
+use record::bottleneck::{Bottleneck, Limit, Resource};
+use record::error::StudyError;
 use std::str::FromStr;
 use std::sync::Arc;
+use trials::bench::Bench;
+use trials::knob::Knob;
+use trials::quantity::{number, written};
 
 /// The most instances that a model may have.
 const MAX_INSTANCES: u32 = 10_000;

@@ -18,7 +18,7 @@ mod search;
 mod supply;
 mod tester;
 
-pub use crate::search::catalogue::Survive;
+pub use crate::catalogue::Survive;
 pub(crate) use demand::Demand;
 pub(crate) use knobs::SizedKnob;
 pub use knobs::Varied;
@@ -30,19 +30,20 @@ pub(crate) use remedy::{other_change, redundancy};
 pub(crate) use supply::{Supply, Unit, scales_out};
 pub(crate) use tester::{Rigor, Tested, Tester};
 
-use crate::StudyError;
-use crate::measure::objectives::{Objective, Verdict};
-use crate::record::Harm;
-use crate::search::advice::{Advice, Fix, ModelFile};
-use crate::search::{assumed_stateless, saturation};
-use crate::trials::bench::Bench;
-use crate::trials::conditions::Conditions;
-use crate::trials::effort::Depth;
-use crate::trials::load::Load;
-use crate::trials::progress::Progress;
+use crate::advice::advise;
+use crate::advice::{Advice, Fix, ModelFile};
+use crate::{assumed_stateless, saturation};
+use ::record::Harm;
+use ::record::error::StudyError;
 use knobs::{Kind, Point, sets};
+use measure::objectives::{Objective, Verdict};
 use model::{Loaded, Set, Template};
 pub(crate) use search::Search;
+use trials::bench::Bench;
+use trials::conditions::Conditions;
+use trials::effort::Depth;
+use trials::load::Load;
+use trials::progress::Progress;
 
 /// The runs that the progress expects of a search for each of its numbers, and the most numbers that need any.
 const USUAL_RUNS: u64 = 15;
@@ -356,7 +357,7 @@ impl Sizing<'_> {
     }
 
     fn advice(&self, sets: &[Set]) -> Advice {
-        Advice::new(self.file, sets, |set| {
+        advise(self.file, sets, |set| {
             let knob = self.knobs.iter().find(|knob| knob.path == set.path);
             let today = knob.and_then(|knob| knob.today.clone());
             today

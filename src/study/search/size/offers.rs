@@ -5,14 +5,14 @@
 use super::Demand;
 use super::knobs::{Kind, MAX_NODES, SizedKnob, weigh};
 use super::supply::{Supply, Unit, scales_out};
-use crate::search::cure::Hardware;
-use crate::search::price;
-use crate::trials::bench::Bench;
-use crate::trials::quantity::number;
+use crate::cure::Hardware;
+use crate::price;
 use model::{Loaded, Model, Service, Set};
 use std::collections::BTreeSet;
 use std::iter::successors;
 use std::sync::Arc;
+use trials::bench::Bench;
+use trials::quantity::number;
 
 /// The cores of the machines that are commonly offered.
 const MACHINES: [f64; 13] = [

@@ -1,11 +1,11 @@
 //! What a search for the fewest instances has found.
 
-use crate::measure::objectives::{ObjectiveVerdict, Verdict};
-use crate::record::assumptions::Ranges;
-use crate::record::bottleneck::Bottleneck;
-use crate::record::keywords::keywords;
-use crate::search::advice::{Advice, Fix, OtherAnswer};
-use crate::search::catalogue::Survive;
+use crate::advice::{Advice, Fix, OtherAnswer};
+use crate::catalogue::Survive;
+use measure::objectives::{ObjectiveVerdict, Verdict};
+use record::assumptions::Ranges;
+use record::bottleneck::Bottleneck;
+use record::keywords;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

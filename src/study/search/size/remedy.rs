@@ -4,15 +4,13 @@ use super::Trial;
 use super::knobs::{self, SizedKnob};
 use super::search;
 use super::tester::{Rigor, Tested, Tester};
-use crate::StudyError;
-use crate::record::mechanism::Mechanism;
-use crate::search::bottleneck::is_short;
-use crate::search::cure::{
-    Budget, Change, Fixer, Id, Leads, Lever, Outcome, Recipe, Search, moved,
-};
-use crate::trials::bench::Bench;
+use crate::bottleneck::is_short;
+use crate::cure::{Budget, Change, Fixer, Id, Leads, Lever, Outcome, Recipe, Search, moved};
 use itertools::Itertools;
 use model::{Loaded, Set};
+use record::error::StudyError;
+use record::mechanism::Mechanism;
+use trials::bench::Bench;
 
 const BUDGET: Budget = Budget {
     usual: 5_000_000,

@@ -11,12 +11,12 @@ use super::Demand;
 use super::knobs::{Kind, Point, SizedKnob, sets, valid};
 use super::supply::QUICK_MOVE;
 use super::tester::{Rigor, Tested, Tester};
-use crate::StudyError;
-use crate::measure::exhausted::{NEARLY_ALL, QUEUEING};
-use crate::measure::objectives::Verdict;
-use crate::search::with;
+use crate::with;
 use clock::Duration;
+use measure::exhausted::{NEARLY_ALL, QUEUEING};
+use measure::objectives::Verdict;
 use model::{Model, Set};
+use record::error::StudyError;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Ample instances are at least this many, and at most half busy. While more of them help, they are raised to the second

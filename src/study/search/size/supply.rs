@@ -1,10 +1,10 @@
 //! What can be bought against a bottleneck, and how much of it a loss leaves.
 
 use super::Survive;
-use crate::record::bottleneck::{Bottleneck, Limit, Resource};
 use clock::Duration;
 use itertools::Itertools;
 use model::{Model, Scheduling, ServiceId, is_stateful};
+use record::bottleneck::{Bottleneck, Limit, Resource};
 
 /// Instances that move to other nodes within this time are back when a loss is measured.
 pub(super) const QUICK_MOVE: Duration = Duration::from_secs(30);

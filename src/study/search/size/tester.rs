@@ -1,23 +1,23 @@
 //! Tests whether the objectives hold with some numbers, in all cases, with as few replications as that takes.
 
 use super::{Demand, Supply, Survive, Trial};
-use crate::StudyError;
-use crate::measure::exhausted::{NEARLY_ALL, QUEUEING};
-use crate::measure::key::{Figure, Kind};
-use crate::measure::objectives::{Judged, Judgement, Verdict};
-use crate::search::bottleneck::{bottleneck, fullest, most_utilized};
-use crate::search::losses::{gone, no_room, unaware};
-use crate::trials::bench::Bench;
-use crate::trials::conditions::{Conditions, Lost};
-use crate::trials::effort::{Depth, Effort};
-use crate::trials::longer::is_cheap_to_lengthen;
-use crate::trials::loss::Loss;
-use crate::trials::outcome::Outcome;
+use crate::bottleneck::{bottleneck, fullest, most_utilized};
+use crate::losses::{gone, no_room, unaware};
 use clock::Duration;
 use itertools::Itertools;
+use measure::exhausted::{NEARLY_ALL, QUEUEING};
+use measure::key::{Figure, Kind};
+use measure::objectives::{Judged, Judgement, Verdict};
 use model::{Model, Place, ServiceId, Set};
+use record::error::StudyError;
 use std::cmp::Ordering::Equal;
 use std::sync::Arc;
+use trials::bench::Bench;
+use trials::conditions::{Conditions, Lost};
+use trials::effort::{Depth, Effort};
+use trials::longer::is_cheap_to_lengthen;
+use trials::loss::Loss;
+use trials::outcome::Outcome;
 
 /// A quick test needs no certain verdict for an objective with a margin beyond these: half of what it allows is left, or
 /// twice as much is used.

@@ -9,26 +9,26 @@
 
 mod partial;
 mod record;
-mod runner;
-mod trigger;
+pub mod runner;
+pub mod trigger;
 
 pub use record::{Boundary, Cell, Outcome, SettingRecord, Stability, State, TriggerRecord};
 
-use crate::StudyError;
-use crate::measure::recovery::Health;
-use crate::measure::schedule::Schedule;
-use crate::search::rounded;
-use crate::trials::bench::ModelBench;
-use crate::trials::load::Load;
-use crate::trials::progress::Progress;
+use crate::rounded;
+use ::record::error::StudyError;
 use clock::{Duration, Instant};
 use itertools::izip;
+use measure::recovery::Health;
+use measure::schedule::Schedule;
 use model::Model;
 use runner::{Baseline, MapRunner};
+use trials::bench::ModelBench;
+use trials::load::Load;
+use trials::progress::Progress;
 use trigger::Triggered;
 
 /// If no loads are given, the map extends to this multiple of the capacity without a trigger.
-const BEYOND: f64 = 1.1;
+pub const BEYOND: f64 = 1.1;
 
 /// The settings of a stability study.
 #[derive(Clone, Debug)]
@@ -218,6 +218,3 @@ fn recovery_warnings(triggered: &[Vec<Triggered>], records: &[SettingRecord]) ->
     }
     warnings
 }
-
-#[cfg(test)]
-mod tests;

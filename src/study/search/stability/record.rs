@@ -2,11 +2,11 @@
 //!
 //! Loads are requests per second, times seconds, shares 0..=1.
 
-use crate::record::Estimate;
-use crate::record::keywords::keywords;
-use crate::trials::load::{Share, grown};
+use record::Estimate;
+use record::keywords;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use trials::load::{Share, grown};
 
 /// Whether a system recovers by itself after a trigger, for each load.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]

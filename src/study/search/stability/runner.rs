@@ -2,26 +2,26 @@
 
 use super::trigger::{Triggered, without};
 use super::{Boundary, Cell, Outcome, StabilityPlan, TriggerRecord, boundary};
-use crate::measure::cascade::before_faults;
-use crate::measure::counters::{Counter, Ended, succeeded};
-use crate::measure::exhausted::SATURATED;
-use crate::measure::history::{History, all_recovered};
-use crate::measure::observed::per;
-use crate::measure::recovery::last_part;
-use crate::record::Estimate;
-use crate::record::unit::Unit;
-use crate::search::bottleneck::most_utilized;
-use crate::search::{FURTHEST_DOWN, FURTHEST_UP};
-use crate::trials::bench::ModelBench;
-use crate::trials::conditions::{Conditions, LoadLevel};
-use crate::trials::effort::Effort;
-use crate::trials::evaluate::each;
-use crate::trials::follow::Following;
-use crate::trials::threshold::{Scale, Steps, Threshold, side};
+use crate::bottleneck::most_utilized;
+use crate::{FURTHEST_DOWN, FURTHEST_UP};
 use clock::{Duration, Instant};
+use measure::cascade::before_faults;
+use measure::counters::{Counter, Ended, succeeded};
+use measure::exhausted::SATURATED;
+use measure::history::{History, all_recovered};
+use measure::observed::per;
+use measure::recovery::last_part;
 use model::Model;
+use record::Estimate;
+use record::unit::Unit;
 use stats::Summary;
 use std::ops::Range;
+use trials::bench::ModelBench;
+use trials::conditions::{Conditions, LoadLevel};
+use trials::effort::Effort;
+use trials::evaluate::each;
+use trials::follow::Following;
+use trials::threshold::{Scale, Steps, Threshold, side};
 
 /// A boundary above this multiple of the highest given load is not searched.
 const FAR: f64 = 4.0;
@@ -32,18 +32,18 @@ const TELLING_UTILIZATION: Range<f64> = 0.1..SATURATED;
 const STEP_FROM_ESTIMATE: f64 = 1.045;
 
 /// What the runs of a study have in common.
-pub(super) struct MapRunner<'a> {
-    pub(super) workloads: &'a [usize],
-    pub(super) plan: &'a StabilityPlan,
-    pub(super) bench: ModelBench<'a>,
+pub struct MapRunner<'a> {
+    pub workloads: &'a [usize],
+    pub plan: &'a StabilityPlan,
+    pub bench: ModelBench<'a>,
 }
 
 /// A setting without a trigger.
-pub(super) struct Baseline {
+pub struct Baseline {
     /// The load of its model.
     own_load: f64,
-    pub(super) boundary: Boundary,
-    pub(super) cells: Vec<Cell>,
+    pub boundary: Boundary,
+    pub cells: Vec<Cell>,
 }
 
 impl MapRunner<'_> {
@@ -75,7 +75,7 @@ impl MapRunner<'_> {
     ///
     /// The search begins where the busiest resource would be full, and runs one replication of each load. Only the two loads
     /// between which it ends get the others. If these disagree with the first, the search goes on.
-    pub(super) fn capacity(&self, model: &Model, own_load: f64) -> Baseline {
+    pub fn capacity(&self, model: &Model, own_load: f64) -> Baseline {
         let (model, all) = (&without(model), self.replications());
         let mut steps = self.steps(own_load, FURTHEST_UP);
         if let Some(busy) = self

@@ -1,10 +1,10 @@
 //! The trigger: the faults of a model, for a given duration, and the model without them.
 
-use crate::StudyError;
-use crate::measure::recovery::LATEST_END;
 use clock::{Duration, Instant};
 use itertools::Itertools;
+use measure::recovery::LATEST_END;
 use model::{FaultKind, Model, Occurrence};
+use record::error::StudyError;
 
 /// A model with a trigger of one length.
 pub(super) struct Triggered {
@@ -25,19 +25,19 @@ impl Triggered {
 
 /// When the faults of a model begin and end.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(super) struct TriggerSpan {
-    pub(super) begins: Instant,
-    pub(super) ends: Instant,
+pub struct TriggerSpan {
+    pub begins: Instant,
+    pub ends: Instant,
 }
 
 /// The faults of a model as triggers, in few words.
-pub(super) fn labels(model: &Model) -> Vec<String> {
+pub fn labels(model: &Model) -> Vec<String> {
     let faults = model.faults.iter();
     faults.map(|fault| fault.kind.label(model)).collect()
 }
 
 /// The model with faults of this duration; without one, the model's own.
-fn with_duration(model: &Model, length: Option<Duration>) -> Model {
+pub fn with_duration(model: &Model, length: Option<Duration>) -> Model {
     let mut model = model.clone();
     for fault in &mut model.faults {
         if let (Occurrence::Once { lasts, .. }, Some(length)) = (&mut fault.when, length) {
@@ -48,7 +48,7 @@ fn with_duration(model: &Model, length: Option<Duration>) -> Model {
 }
 
 /// The model without its faults.
-pub(super) fn without(model: &Model) -> Model {
+pub fn without(model: &Model) -> Model {
     Model {
         faults: Vec::new(),
         ..model.clone()
@@ -59,7 +59,7 @@ pub(super) fn without(model: &Model) -> Model {
 ///
 /// # Errors
 /// [`StudyError::NoTrigger`] where faults are no trigger.
-fn times(model: &Model) -> Result<TriggerSpan, StudyError> {
+pub fn times(model: &Model) -> Result<TriggerSpan, StudyError> {
     let wrong = |why: String| StudyError::NoTrigger { why };
     let mut times: Option<TriggerSpan> = None;
     for fault in &model.faults {
@@ -89,50 +89,4 @@ fn times(model: &Model) -> Result<TriggerSpan, StudyError> {
         )));
     }
     Ok(times)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::testing;
-
-    fn model(faults: &str) -> Model {
-        testing::model(&format!(
-            "run: {{duration: 100s}}\n\
-             services: {{db: {{endpoints: {{get: [{{compute: 1ms}}]}}}}}}\n\
-             workloads: {{users: {{target: db.get, arrivals: {{poisson: {{rate: 1/s}}}}}}}}\n\
-             faults: {faults}\n"
-        ))
-    }
-
-    #[test]
-    fn a_trigger_begins_with_its_first_fault_and_ends_with_its_last() {
-        let model = model(
-            "[{at: 20s, for: 10s, pause: {service: db}}, {at: 15s, for: 2s, slow: {service: db, factor: 3}}]",
-        );
-        let at = |s| Instant::ZERO + Duration::from_secs(s);
-        let found = times(&model).unwrap();
-        assert_eq!((found.begins, found.ends), (at(15), at(30)));
-        let longer = with_duration(&model, Some(Duration::from_secs(40)));
-        assert_eq!(times(&longer).unwrap().ends, at(60));
-        assert_eq!(with_duration(&model, None), model);
-        assert_eq!(labels(&model), ["db pause", "db slow x3"]);
-        assert!(without(&model).faults.is_empty());
-    }
-
-    #[test]
-    fn invalid_triggers_are_refused() {
-        for (faults, says) in [
-            ("[]", "no faults"),
-            ("[{at: 20s, pause: {service: db}}]", "never ends"),
-            ("[{mtbf: 9s, mttr: 1s, pause: {service: db}}]", "repeats"),
-            (
-                "[{at: 20s, for: 70s, pause: {service: db}}]",
-                "no time to recover",
-            ),
-        ] {
-            let error = times(&model(faults)).unwrap_err().to_string();
-            assert!(error.contains(says), "{faults}: {error}");
-        }
-    }
 }

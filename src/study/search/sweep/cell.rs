@@ -1,9 +1,9 @@
 //! The result of a cell: the values of every figure in every replication.
 
-use crate::measure::metrics::{Metric, Unit};
-use crate::measure::objectives::Compliance;
-use crate::record::Estimate;
-use crate::record::keywords::keywords;
+use measure::metrics::{Metric, Unit};
+use measure::objectives::Compliance;
+use record::Estimate;
+use record::keywords;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use stats::Ratio;

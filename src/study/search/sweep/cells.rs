@@ -1,7 +1,7 @@
 //! Where a sweep keeps its finished cells.
 
 use super::cell::CellResult;
-use crate::StudyError;
+use record::error::StudyError;
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 

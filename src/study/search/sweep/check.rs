@@ -8,12 +8,12 @@
 use super::kept::kept;
 use super::outline::Program;
 use super::plan::RunLength;
-use crate::measure::wanted::Wanted;
-use crate::search::hash::digest;
-use crate::trials::evaluate::each;
+use crate::hash::digest;
+use measure::wanted::Wanted;
 use model::{Experiment, Model, Replications, Report, Set, Template, Warmup, model_of_cell};
 use std::collections::BTreeMap;
 use std::fmt::Debug;
+use trials::evaluate::each;
 
 /// The keys of a service that are checked by themselves, and that no other part of a model refers to.
 const OWN: [&str; 10] = [
@@ -31,7 +31,7 @@ const OWN: [&str; 10] = [
 
 /// What a plan has to know of the model of a cell. Equal models have equal parts.
 #[derive(Clone, PartialEq, Debug)]
-pub(super) struct ModelHashes {
+pub struct ModelHashes {
     /// The hash of each policy, then of each service.
     entries: Vec<String>,
     /// The hash of everything else.
@@ -140,7 +140,7 @@ fn owner(path: &str) -> Option<(&str, &str)> {
 type Changes = (ModelHashes, Vec<Vec<Option<Change>>>);
 
 /// The models of the cells of an experiment.
-pub(super) struct Checker<'a> {
+pub struct Checker<'a> {
     experiment: &'a Experiment,
     template: &'a Template,
     points: &'a [Vec<String>],
@@ -154,7 +154,7 @@ pub(super) struct Checker<'a> {
 
 impl<'a> Checker<'a> {
     /// Reads each value once, if that is quicker than to read each cell.
-    pub(super) fn new(
+    pub fn new(
         experiment: &'a Experiment,
         template: &'a Template,
         points: &'a [Vec<String>],
@@ -200,11 +200,11 @@ impl<'a> Checker<'a> {
         Some((parts, groups))
     }
 
-    fn hashes(&self, model: Model) -> ModelHashes {
+    pub fn hashes(&self, model: Model) -> ModelHashes {
         ModelHashes::of(model, &self.experiment.metrics)
     }
 
-    fn read(&self, values: &[String]) -> Result<Model, Report> {
+    pub fn read(&self, values: &[String]) -> Result<Model, Report> {
         let varied = self.experiment.vary.iter().zip(values);
         let varied = varied.map(|(axis, value)| Set::new(&*axis.path, &**value));
         let sets: Vec<Set> = self.experiment.set.iter().cloned().chain(varied).collect();
@@ -215,14 +215,14 @@ impl<'a> Checker<'a> {
     ///
     /// # Errors
     /// All mistakes of the model.
-    pub(super) fn parts(&self, cell: usize) -> Result<ModelHashes, Report> {
+    pub fn parts(&self, cell: usize) -> Result<ModelHashes, Report> {
         match self.composed(cell) {
             Some(parts) => Ok(parts),
             None => self.read(&self.points[cell]).map(|it| self.hashes(it)),
         }
     }
 
-    fn composed(&self, cell: usize) -> Option<ModelHashes> {
+    pub fn composed(&self, cell: usize) -> Option<ModelHashes> {
         let (base, groups) = self.known.get(self.global.of_cell[cell])?.as_ref()?;
         let mut parts = base.clone();
         for (group, changes) in self.own.iter().zip(groups) {
@@ -231,84 +231,5 @@ impl<'a> Checker<'a> {
             }
         }
         Some(parts)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use policy::custom::Registry;
-    use std::path::Path;
-
-    const MODEL: &str = "
-run: {duration: 5s}
-policies:
-  p: [{retry: {attempts: 2}}, {timeout: 100ms}]
-  q: [{timeout: 100ms}]
-services:
-  a: {instances: 2, workers: 3, cores: 2, quota: {node_cores: 4}, endpoints: {e: [{call: b.e, policy: p}]}}
-  b: {workers: 3, endpoints: {e: [{compute: 1ms}]}}
-queues: {jobs: {consumer: b.e}}
-workloads: {u: {target: a.e, policy: q, arrivals: {poisson: {rate: 60/s}}}}
-faults: [{at: 1s, for: 1s, crash: {instance: a-2}}]
-";
-
-    /// Checks an experiment, and compares the parts with those of each model. Returns how many cells were read, and the
-    /// numbers of the invalid ones.
-    fn checked(vary: &str) -> (usize, Vec<usize>) {
-        let template = Template::of_text(MODEL.to_owned(), Path::new("m.yaml"), &Registry::new());
-        let template = template.unwrap();
-        let text = format!("model: m.yaml\nvary: {vary}");
-        let experiment =
-            model::read_experiment(&text, "e.yaml").unwrap_or_else(|e| panic!("{e:?}"));
-        let points = crate::search::points::points(&experiment, 1).unwrap();
-        let checker = Checker::new(&experiment, &template, &points);
-        let (mut read, mut invalid) = (0, Vec::new());
-        for (cell, values) in points.iter().enumerate() {
-            read += usize::from(checker.composed(cell).is_none());
-            let expected = checker.read(values).map(|it| checker.hashes(it));
-            match (checker.parts(cell), expected) {
-                (Ok(found), Ok(expected)) => assert_eq!(found, expected, "{values:?}"),
-                (Err(found), Err(expected)) => {
-                    assert_eq!(found.render(80, false), expected.render(80, false));
-                    invalid.push(cell);
-                }
-                (found, expected) => panic!("{values:?}: {found:?} for {expected:?}"),
-            }
-        }
-        (read, invalid)
-    }
-
-    #[test]
-    fn independent_values_are_checked_once() {
-        let (read, invalid) = checked(
-            "{policies.p.timeout: [50ms, 80ms, 90ms], policies.q.timeout: [1s, 2s, 3s], \
-             services.a.workers: [1, 2, 3], run.seed: [1, 2]}",
-        );
-        assert_eq!((read, invalid), (0, Vec::new()));
-    }
-
-    /// The workers of a consumer are part of the usual settings of its queue.
-    #[test]
-    fn referenced_values_are_checked_in_each_cell() {
-        let (read, invalid) = checked(
-            "{policies.p.timeout: [50ms, 80ms, 90ms, 95ms], services.b.workers: [3, 5, 6, 7], \
-             policies.q.timeout: [1s, 2s]}",
-        );
-        assert_eq!((read, invalid), (3 * 8, Vec::new()));
-    }
-
-    /// A service cannot have more cores than its machine; and the fault names the second instance.
-    #[test]
-    fn invalid_combinations_are_still_refused() {
-        let (read, invalid) = checked(
-            "{services.a.cores: [2, 6], services.a.quota.node_cores: [4, 8], \
-             policies.q.timeout: [1s, 2s, 3s, 4s, 5s, 6s, 7s, 8s]}",
-        );
-        assert_eq!((read, invalid), (8, (16..24).collect()));
-        let (_, invalid) = checked(
-            "{services.a.instances: [2, 1], policies.p.timeout: [1s, 2s, 3s], policies.q.timeout: [1s, 2s, 3s]}",
-        );
-        assert_eq!(invalid, (9..18).collect::<Vec<_>>());
     }
 }

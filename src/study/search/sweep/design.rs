@@ -1,11 +1,11 @@
 //! How the cells of a sweep are compared, drawn and repeated. None of it changes a cell.
 
 use super::{Outline, is_condition};
-use crate::search::shell::kept_flags;
-use crate::trials::fairness::changes_conditions;
+use crate::shell::kept_flags;
 use model::{Experiment, SCENARIO, Sampling, Set, StatedDesign, Template, split_scenario};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use trials::fairness::changes_conditions;
 
 /// What an experiment states about its axes, each of which is given by its path.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
@@ -66,7 +66,6 @@ impl SweepDesign {
         }
     }
 
-    #[cfg(feature = "files")]
     pub(crate) fn is_default(&self) -> bool {
         *self == Self::default()
     }

@@ -1,14 +1,14 @@
 //! The paired differences of the cells of a sweep from its baseline.
 
 use super::{Outline, SweepRecord};
-use crate::measure::key::MetricKey;
-use crate::record::Estimate;
-use crate::record::unit::Better;
-use crate::trials::difference::paired;
-use crate::trials::verdict::{CONFIDENCE, Verdict, is_tested, verdict};
 use itertools::{Itertools, iproduct};
+use measure::key::MetricKey;
+use record::Estimate;
+use record::unit::Better;
 use stats::Paired;
 use std::collections::BTreeMap;
+use trials::difference::paired;
+use trials::verdict::{CONFIDENCE, Verdict, is_tested, verdict};
 
 /// Two means that differ by less than this share of them are the same.
 const SAME_MEAN_WITHIN: f64 = 1e-9;

@@ -1,9 +1,9 @@
 //! Which factors of a sweep matter: the share of a metric's variance that each explains.
 
 use super::{Outline, SweepRecord, ValueType};
-use crate::measure::key::{Figure, MetricKey};
-use crate::record::Estimate;
 use itertools::Itertools;
+use measure::key::{Figure, MetricKey};
+use record::Estimate;
 use stats::{Factor, Share, total_effects, variance_shares};
 use std::collections::BTreeMap;
 

@@ -5,22 +5,23 @@ use super::cells::Cells;
 use super::kept::{kept, warning};
 use super::outline::{Cell, Outline};
 use super::plan::SweepPlan;
-use crate::StudyError;
-use crate::measure::metrics::{Basis, Metric, find_metric, require_metric};
-use crate::measure::wanted::Wanted;
-use crate::record::replication::{fingerprint, violations};
-use crate::record::{Estimate, MetricRecord, WithinRunRecord};
-use crate::trials::bench::Bench;
-use crate::trials::conditions::Conditions;
-use crate::trials::effort::Effort;
-use crate::trials::evaluate::{each, fill, missing};
-use crate::trials::memory_limit::check_memory;
-use crate::trials::progress::Progress;
-use crate::trials::run::Options;
-use crate::trials::stopping::{HalfWidth, until_precise};
-use crate::trials::variant::Variant;
+use measure::metrics::no_metrics;
+use measure::metrics::{Basis, Metric, find_metric, require_metric};
+use measure::wanted::Wanted;
 use model::{Model, Replications, Until};
+use record::error::StudyError;
+use record::replication::{fingerprint, violations};
+use record::{Estimate, MetricRecord, WithinRunRecord};
 use std::collections::{BTreeMap, BTreeSet};
+use trials::bench::Bench;
+use trials::conditions::Conditions;
+use trials::effort::Effort;
+use trials::evaluate::{each, fill, missing};
+use trials::memory_limit::check_memory;
+use trials::progress::Progress;
+use trials::run::Options;
+use trials::stopping::{HalfWidth, until_precise};
+use trials::variant::Variant;
 
 /// The results of the requested cells.
 #[derive(Clone, Debug)]
@@ -145,7 +146,7 @@ pub fn check_metrics(plan: &SweepPlan) -> Result<(), StudyError> {
     }
     let first = plan.outline.cells.first().map(|cell| plan.model(cell));
     let known = first.map_or_else(Vec::new, |model| Metric::of(&model, &Wanted::ALL));
-    Err(StudyError::no_metrics(missing, &known))
+    Err(no_metrics(missing, &known))
 }
 
 /// Runs the model of the cell with this key. Each cell decides for itself when it is precise enough, so that it does
@@ -210,7 +211,7 @@ pub fn run_cell(
 }
 
 /// `None` if nothing was measured, so that more replications will not help.
-fn half_width(observed: &MetricRecord, until: &Until) -> Option<HalfWidth> {
+pub fn half_width(observed: &MetricRecord, until: &Until) -> Option<HalfWidth> {
     let mean = observed.mean.unwrap_or_default().abs();
     // An interval that is withheld is not narrow.
     let withheld = observed.withheld.map(|_| f64::INFINITY);
@@ -246,29 +247,4 @@ fn intervals(metrics: &[Metric], within: &WithinRunRecord) -> Vec<Option<[f64; 2
         found.interval().filter(|[_, high]| high.is_finite())
     };
     metrics.iter().map(interval).collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::record::Withheld;
-
-    #[test]
-    fn an_interval_is_compared_with_a_width_or_a_share_of_the_mean() {
-        let of = |observed: MetricRecord, relative| {
-            let until = Until {
-                metric: String::new(),
-                half_width: 0.25,
-                relative,
-            };
-            half_width(&observed, &until).map(|half| (half.now, half.wanted))
-        };
-        let mut observed = MetricRecord::default();
-        assert_eq!(of(observed, false), None, "nothing was measured");
-        (observed.low, observed.mean, observed.high) = (Some(5.0), Some(8.0), Some(11.0));
-        assert_eq!(of(observed, false), Some((3.0, 0.25)));
-        assert_eq!(of(observed, true), Some((3.0, 2.0)));
-        observed.withheld = Some(Withheld::FewRequests);
-        assert_eq!(of(observed, false), Some((f64::INFINITY, 0.25)));
-    }
 }

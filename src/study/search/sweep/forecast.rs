@@ -2,12 +2,12 @@
 
 use super::outline::Cell;
 use super::plan::SweepPlan;
-use crate::measure::observed::per;
-use crate::measure::wanted::Wanted;
-use crate::trials::bench::Bench;
-use crate::trials::effort::Effort;
-use crate::trials::progress::Progress;
-use crate::trials::run::Options;
+use measure::observed::per;
+use measure::wanted::Wanted;
+use trials::bench::Bench;
+use trials::effort::Effort;
+use trials::progress::Progress;
+use trials::run::Options;
 
 /// The number of cells that are tried, spread over the plan.
 const PILOTS: usize = 5;

@@ -3,8 +3,8 @@
 //! Usually all, so that other `metrics` need no new runs. A large model has hundreds of thousands, so its cells keep
 //! those that the experiment names, and those that objectives and reports need. The names are then part of a cell's key.
 
-use crate::measure::schedule::Schedule;
-use crate::measure::wanted::Wanted;
+use measure::schedule::Schedule;
+use measure::wanted::Wanted;
 use model::Model;
 
 /// `metrics` are those of the experiment.

@@ -3,9 +3,9 @@
 use super::cell::Figure;
 use super::outline::{AxisOutline, Cell, Outline, Program, ReplicationRange, Source};
 use super::record::SweepRecord;
-use crate::measure::json::{schema_of, to_json};
-use crate::measure::objectives::Compliance;
 use itertools::{Itertools, izip};
+use measure::json::{schema_of, to_json};
+use measure::objectives::Compliance;
 use schemars::JsonSchema;
 use serde::Serialize;
 use std::collections::BTreeMap;
@@ -120,13 +120,13 @@ pub fn manifest_schema() -> String {
 }
 
 /// The values of the axes by path.
-pub(crate) fn settings<'a>(outline: &'a Outline, cell: &'a Cell) -> BTreeMap<&'a str, &'a str> {
+pub fn settings<'a>(outline: &'a Outline, cell: &'a Cell) -> BTreeMap<&'a str, &'a str> {
     let paths = outline.axes.iter().map(|axis| &*axis.path);
     paths.zip(cell.values.iter().map(|v| &**v)).collect()
 }
 
 /// The labels of the values that have one.
-pub(crate) fn labels<'a>(outline: &'a Outline, cell: &'a Cell) -> BTreeMap<&'a str, &'a str> {
+pub fn labels<'a>(outline: &'a Outline, cell: &'a Cell) -> BTreeMap<&'a str, &'a str> {
     let all = izip!(&outline.axes, &cell.values, &cell.labels);
     let labelled = all.filter(|(_, value, label)| value != label);
     BTreeMap::from_iter(labelled.map(|(axis, _, label)| (&*axis.path, &**label)))

@@ -6,23 +6,20 @@
 
 mod cell;
 mod cells;
-mod check;
-pub(crate) mod design;
-pub(crate) mod differences;
-pub(crate) mod effects;
-pub(crate) mod engine;
+pub mod check;
+pub mod design;
+pub mod differences;
+pub mod effects;
+pub mod engine;
 mod forecast;
 mod kept;
-pub(crate) mod manifest;
+pub mod manifest;
 mod outline;
 mod plan;
-pub(crate) mod ranking;
+pub mod ranking;
 mod record;
-#[cfg(test)]
-pub(crate) mod tests;
 
-pub use crate::search::points::is_condition;
-pub use crate::trials::quantity::{ValueType, number};
+pub use crate::points::is_condition;
 pub use cell::{CellResult, Figure, Method};
 pub use cells::{Cells, MemoryCells};
 pub use check::cell_key;
@@ -32,3 +29,4 @@ pub use manifest::{manifest, manifest_schema};
 pub use outline::{AxisOutline, Cell, Outline, Precision, Program, ReplicationRange, Source};
 pub use plan::{PlanError, SweepPlan};
 pub use record::SweepRecord;
+pub use trials::quantity::{ValueType, number};

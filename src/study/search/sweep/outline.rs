@@ -4,12 +4,12 @@
 //! but the figures.
 
 use super::design::SweepDesign;
-use crate::search::hash::{digest, sha256};
-use crate::search::shell::{bare_run_command, shell_line};
-use crate::trials::quantity::ValueType;
+use crate::hash::{digest, sha256};
+use crate::shell::{bare_run_command, shell_line};
 use model::{Experiment, Replications, Set, Until};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use trials::quantity::ValueType;
 
 /// The program that runs the cells. Results of another program are not reused.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, JsonSchema)]
@@ -163,7 +163,7 @@ impl Outline {
     }
 
     /// Updates the hash.
-    pub(crate) fn hashed(mut self) -> Self {
+    pub fn hashed(mut self) -> Self {
         self.plan = self.hash();
         self
     }
@@ -178,8 +178,7 @@ impl Outline {
     }
 
     /// Whether it is unchanged since it was written.
-    #[cfg(feature = "files")]
-    pub(crate) fn is_sound(&self) -> bool {
+    pub fn is_sound(&self) -> bool {
         self.hash() == self.plan
     }
 
@@ -197,7 +196,7 @@ impl Outline {
     }
 
     /// The experiment file, and the seed if one is set, quoted for a shell.
-    pub(crate) fn arguments(&self) -> String {
+    pub fn arguments(&self) -> String {
         let seed = self.set.iter().rfind(|(path, _)| path == "run.seed");
         let seed = seed.into_iter().flat_map(|(_, seed)| ["--seed", seed]);
         shell_line([&*self.experiment.file].into_iter().chain(seed))
@@ -221,8 +220,7 @@ impl Outline {
     }
 
     /// The cells of a shard, from 1.
-    #[cfg(feature = "files")]
-    pub(crate) fn cells_of(&self, shard: u32, of: u32) -> impl Iterator<Item = &Cell> {
+    pub fn cells_of(&self, shard: u32, of: u32) -> impl Iterator<Item = &Cell> {
         let is_its = move |cell: &&Cell| Self::shard_of(cell.index, of) == shard;
         self.cells.iter().filter(is_its)
     }

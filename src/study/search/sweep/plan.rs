@@ -3,16 +3,16 @@
 use super::check::Checker;
 use super::design::SweepDesign;
 use super::outline::{Cell, Outline, Program, Source};
-use crate::measure::recorder::Watcher;
-use crate::search::points::points;
-use crate::trials::evaluate::each;
-use crate::trials::progress::Progress;
+use crate::points::points;
 use clock::Duration;
 use itertools::Itertools;
+use measure::recorder::Watcher;
 use model::{Experiment, Model, Replications, Report, Template, model_of_cell};
 use std::sync::Arc;
 use std::sync::atomic::AtomicUsize;
 use std::sync::atomic::Ordering::Relaxed;
+use trials::evaluate::each;
+use trials::progress::Progress;
 
 /// The sweep to run.
 #[derive(Clone, Debug)]

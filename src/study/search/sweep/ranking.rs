@@ -5,12 +5,14 @@
 
 use super::differences::baselines;
 use super::{CellResult, Outline, SweepRecord};
-use crate::measure::key::MetricKey;
-use crate::record::consequences::{Consequences, TableColumn};
-use crate::trials::consequences::{Column, Reading, Results};
-use crate::trials::ranking::{Contender, Goal, MAX_RIVALS, RESOURCES, Ranks, Rationale, Score};
 use itertools::Itertools;
+use measure::key::MetricKey;
+use record::consequences::{Consequences, TableColumn};
 use std::collections::BTreeMap;
+use trials::consequences::consequences_of_nearest_rivals;
+use trials::consequences::{Column, Reading, Results};
+use trials::ranking::goal_of;
+use trials::ranking::{Contender, MAX_RIVALS, RESOURCES, Ranks, Rationale, Score};
 
 /// The settings of a sweep, best first.
 #[derive(Clone, Debug, Default)]
@@ -113,7 +115,7 @@ impl SweepRanking {
             .enumerate()
             .filter(|_| !self.has_slos && !outline.metrics.is_empty());
         let goals = Vec::from_iter(
-            named.filter_map(|(at, figure)| Some((at, Goal::of(MetricKey::parse(&figure.name)?)?))),
+            named.filter_map(|(at, figure)| Some((at, goal_of(MetricKey::parse(&figure.name)?)?))),
         );
 
         // Nearly always, all cells have the same figures.
@@ -174,7 +176,7 @@ impl SweepRanking {
             .lead
             .as_ref()
             .and_then(|lead| lead.evidence.as_ref());
-        Some(Consequences::of_nearest_rivals(
+        Some(consequences_of_nearest_rivals(
             columns, conditions, deciding,
         ))
     }

@@ -4,9 +4,9 @@ use super::cell::{CellResult, Figure};
 use super::design::SweepDesign;
 use super::outline::Outline;
 use super::ranking::SweepRanking;
-use crate::measure::metrics::plain_name;
-use crate::measure::objectives::Verdict;
-use crate::record::Estimate;
+use measure::metrics::plain_name;
+use measure::objectives::Verdict;
+use record::Estimate;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::OnceLock;
 

@@ -5,9 +5,9 @@ use super::explore::{FIRST, explore};
 use super::field::Field;
 use super::space::Point;
 use super::{Tune, TuneOutcome};
-use crate::StudyError;
-use crate::search::assumptions::{left_open, try_ends};
+use crate::assumptions::{left_open, try_ends};
 use model::Set;
+use record::error::StudyError;
 
 /// The events for all assumptions.
 const BUDGET: u64 = 150_000_000;

@@ -7,15 +7,15 @@
 use super::field::Field;
 use super::space::Point;
 use super::{Standing, TuneOutcome};
-use crate::StudyError;
-use crate::measure::objectives::{Judgement, Verdict};
-use crate::record::Estimate;
-use crate::search::cure::{Change, Fixer};
-use crate::trials::conditions::Conditions;
-use crate::trials::effort::Effort;
-use crate::trials::ranking::{Criterion, Lead, Rationale};
-use crate::trials::stopping::{HalfWidth, until_precise};
+use crate::cure::{Change, Fixer};
 use itertools::{Itertools, chain, izip};
+use measure::objectives::{Judgement, Verdict};
+use record::Estimate;
+use record::error::StudyError;
+use trials::conditions::Conditions;
+use trials::effort::Effort;
+use trials::ranking::{Criterion, Lead, Rationale};
+use trials::stopping::{HalfWidth, until_precise};
 
 /// The finalists among the settings that hold, and among those that may.
 const FINALISTS: usize = 6;

@@ -6,9 +6,9 @@
 use super::explore::{FIRST, tell_best};
 use super::field::Field;
 use super::space::Point;
-use crate::StudyError;
-use crate::measure::objectives::Judgement;
-use crate::search::with;
+use crate::with;
+use measure::objectives::Judgement;
+use record::error::StudyError;
 use std::cmp::Ordering;
 
 /// A change must bring the SLOs this much nearer. As the shortfall is a logarithm, that is about a share of the miss.

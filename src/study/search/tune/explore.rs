@@ -7,10 +7,10 @@ use super::field::Field;
 use super::guess::{Guess, Guesser};
 use super::problem::MAX_DRAWS;
 use super::space::{Point, Space};
-use crate::StudyError;
-use crate::measure::objectives::Judgement;
+use measure::objectives::Judgement;
 use rand_xoshiro::Xoshiro256PlusPlus;
 use rand_xoshiro::rand_core::{Rng, SeedableRng};
+use record::error::StudyError;
 use std::collections::BTreeSet;
 
 /// The replications of a setting at first.

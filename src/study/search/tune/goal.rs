@@ -2,18 +2,18 @@
 
 use super::space::Space;
 use super::{Goal, GoalDifference, Standing, refused};
-use crate::StudyError;
-use crate::measure::key::{Figure, Kind, MetricKey};
-use crate::measure::metrics::{Metric, Metrics, Unit, find_metric};
-use crate::measure::sample::Sample;
-use crate::record::Estimate;
-use crate::record::replication::ReplicationResult;
-use crate::search::price;
-use crate::trials::difference::{Difference, paired};
-use crate::trials::quantity::ValueType;
-use crate::trials::ranking::Score;
+use crate::price;
 use itertools::Itertools;
+use measure::key::{Figure, Kind, MetricKey};
+use measure::metrics::{Metric, Metrics, Unit, find_metric};
+use measure::sample::Sample;
 use model::{Loaded, Placement};
+use record::Estimate;
+use record::error::StudyError;
+use record::replication::ReplicationResult;
+use trials::difference::{Difference, paired};
+use trials::quantity::ValueType;
+use trials::ranking::Score;
 
 /// The name of the goal that adds up prices.
 pub(super) const COST: &str = "cost";
@@ -70,52 +70,50 @@ impl Values {
     }
 }
 
-impl Goal {
-    /// The goal that a user has named.
-    pub(super) fn named(
-        name: &str,
-        maximize: bool,
-        space: &Space<'_>,
-        loaded: &Loaded,
-        metrics: &[Metric],
-    ) -> Result<Self, StudyError> {
-        let knob = space.knobs.iter().find(|it| it.axis.path == name);
-        let (name, unit) = match (knob.map(|it| it.kind), find_metric(metrics, name)) {
-            (Some(ValueType::Text | ValueType::Boolean), _) => {
-                return Err(refused(format!(
-                    "`{name}` cannot be a goal: its values are not numbers of one kind"
-                )));
-            }
-            (Some(ValueType::Ratio), _) => (name, Unit::Ratio),
-            (Some(ValueType::Ms), _) => (name, Unit::Milliseconds),
-            (Some(ValueType::PerS), _) => (name, Unit::PerSecond),
-            (Some(_), _) => (name, Unit::Count),
-            (None, Some(at)) => (&*metrics[at].name, metrics[at].unit),
-            (None, None) if let Some(at) = of_all_workloads(name, metrics).next() => {
-                (name, metrics[at].unit)
-            }
-            (None, None) if name == COST => (name, Unit::Count),
-            (None, None) if loaded.sources.value(name).is_some() => {
-                return Err(refused(format!(
-                    "`{name}` cannot be a goal: the search does not vary it; add it to `vary` in an experiment file"
-                )));
-            }
-            (None, None) => {
-                let paths = space.knobs.iter().map(|it| &*it.axis.path);
-                let known = paths
-                    .chain([COST])
-                    .chain(metrics.iter().map(|it| &*it.name));
-                let (name, known) = (name.to_owned(), known.map(str::to_owned).collect());
-                return Err(StudyError::NoMetric { name, known });
-            }
-        };
-        let name = name.to_owned();
-        Ok(Self {
-            name,
-            maximize,
-            unit,
-        })
-    }
+/// The goal that a user has named.
+pub(super) fn named_goal(
+    name: &str,
+    maximize: bool,
+    space: &Space<'_>,
+    loaded: &Loaded,
+    metrics: &[Metric],
+) -> Result<Goal, StudyError> {
+    let knob = space.knobs.iter().find(|it| it.axis.path == name);
+    let (name, unit) = match (knob.map(|it| it.kind), find_metric(metrics, name)) {
+        (Some(ValueType::Text | ValueType::Boolean), _) => {
+            return Err(refused(format!(
+                "`{name}` cannot be a goal: its values are not numbers of one kind"
+            )));
+        }
+        (Some(ValueType::Ratio), _) => (name, Unit::Ratio),
+        (Some(ValueType::Ms), _) => (name, Unit::Milliseconds),
+        (Some(ValueType::PerS), _) => (name, Unit::PerSecond),
+        (Some(_), _) => (name, Unit::Count),
+        (None, Some(at)) => (&*metrics[at].name, metrics[at].unit),
+        (None, None) if let Some(at) = of_all_workloads(name, metrics).next() => {
+            (name, metrics[at].unit)
+        }
+        (None, None) if name == COST => (name, Unit::Count),
+        (None, None) if loaded.sources.value(name).is_some() => {
+            return Err(refused(format!(
+                "`{name}` cannot be a goal: the search does not vary it; add it to `vary` in an experiment file"
+            )));
+        }
+        (None, None) => {
+            let paths = space.knobs.iter().map(|it| &*it.axis.path);
+            let known = paths
+                .chain([COST])
+                .chain(metrics.iter().map(|it| &*it.name));
+            let (name, known) = (name.to_owned(), known.map(str::to_owned).collect());
+            return Err(StudyError::NoMetric { name, known });
+        }
+    };
+    let name = name.to_owned();
+    Ok(Goal {
+        name,
+        maximize,
+        unit,
+    })
 }
 
 impl Formula {

@@ -7,22 +7,22 @@ const NOISE: f64 = 0.002;
 const SCALE: f64 = 2.0;
 
 /// How alike the tried settings are: the Cholesky factor of their covariances.
-pub(super) struct Guesser(Vec<Vec<f64>>);
+pub struct Guesser(Vec<Vec<f64>>);
 
 /// The values of one figure at the tried settings.
-pub(super) struct Figure {
+pub struct Figure {
     mean: f64,
     deviation: f64,
     weights: Vec<f64>,
 }
 
 /// A setting that was not tried.
-pub(super) struct Untried(Vec<f64>);
+pub struct Untried(Vec<f64>);
 
 /// A normal distribution.
-pub(super) struct Guess {
-    mean: f64,
-    deviation: f64,
+pub struct Guess {
+    pub mean: f64,
+    pub deviation: f64,
 }
 
 /// How alike the values of an axis are that are so far apart, from 0 to 1: Matérn's function of order 3/2.
@@ -52,7 +52,7 @@ impl Kernel {
 
 impl Guesser {
     /// A guesser for so many settings, with the covariance of any two.
-    pub(super) fn new(count: usize, covariance: impl Fn(usize, usize) -> f64) -> Self {
+    pub fn new(count: usize, covariance: impl Fn(usize, usize) -> f64) -> Self {
         let mut guesser = Self(Vec::new());
         for at in 0..count {
             let mut row = guesser.solve((0..at).map(|other| covariance(at, other)));
@@ -63,7 +63,7 @@ impl Guesser {
     }
 
     /// A figure with these finite values.
-    pub(super) fn figure(&self, values: &[f64]) -> Figure {
+    pub fn figure(&self, values: &[f64]) -> Figure {
         let count = values.len() as f64;
         let mean = values.iter().sum::<f64>() / count;
         let weights = self.solve(values.iter().map(|value| value - mean));
@@ -75,7 +75,7 @@ impl Guesser {
     }
 
     /// A setting by its covariance with each tried one.
-    pub(super) fn untried(&self, covariances: impl Iterator<Item = f64>) -> Untried {
+    pub fn untried(&self, covariances: impl Iterator<Item = f64>) -> Untried {
         Untried(self.solve(covariances))
     }
 
@@ -90,7 +90,7 @@ impl Guesser {
 }
 
 impl Figure {
-    pub(super) fn at(&self, Untried(known): &Untried) -> Guess {
+    pub fn at(&self, Untried(known): &Untried) -> Guess {
         let unknown = (1.0 - dot(known, known)).max(0.0).sqrt();
         Guess {
             mean: self.mean + dot(known, &self.weights),
@@ -101,12 +101,12 @@ impl Figure {
 
 impl Guess {
     /// The probability of a value below the limit.
-    pub(super) fn below(&self, limit: f64) -> f64 {
+    pub fn below(&self, limit: f64) -> f64 {
         libm::erfc((self.mean - limit) / self.deviation / std::f64::consts::SQRT_2) / 2.0
     }
 
     /// By how much the value is below the limit on average, if one above it counts as 0: the expected improvement.
-    pub(super) fn gain(&self, limit: f64) -> f64 {
+    pub fn gain(&self, limit: f64) -> f64 {
         let z = (limit - self.mean) / self.deviation;
         let density = libm::exp(-z * z / 2.0) / std::f64::consts::TAU.sqrt();
         self.deviation * (z * self.below(limit) + density)
@@ -121,27 +121,4 @@ fn dot(a: &[f64], b: &[f64]) -> f64 {
         at += 1;
     }
     sum
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// Of two values ±1 with covariance c, a point with covariances p and q has the mean (p - q) / (1 + NOISE - c).
-    #[test]
-    fn a_guess_between_two_settings() {
-        let guesser = Guesser::new(2, |_, _| 0.5);
-        let untried = guesser.untried([0.9, 0.6].into_iter());
-        let guess = guesser.figure(&[11.0, 9.0]).at(&untried);
-        assert!((guess.mean - (10.0 + 0.3 / 0.502)).abs() < 1e-12);
-    }
-
-    /// From a table of the normal distribution: Φ(1) = 0.84134, and φ(1) = 0.24197.
-    #[test]
-    fn probability_and_gain_are_those_of_a_normal_distribution() {
-        let (mean, deviation) = (3.0, 2.0);
-        let guess = Guess { mean, deviation };
-        assert!((guess.below(5.0) - 0.84134).abs() < 1e-5);
-        assert!((guess.gain(5.0) - 2.0 * (0.84134 + 0.24197)).abs() < 1e-4);
-    }
 }

@@ -11,34 +11,36 @@ mod descend;
 mod explore;
 mod field;
 mod goal;
-mod guess;
-pub(crate) mod policies;
+pub mod guess;
+pub mod policies;
 mod problem;
 mod record;
 mod space;
 
-pub use crate::trials::ranking::Goal;
 pub use record::{
     Bound, Dependence, GoalDifference, Standing, Tested, Tune, TuneOutcome, TunedPath,
 };
+pub use trials::ranking::Goal;
 
-use crate::StudyError;
-use crate::record::consequences::{Consequences, TableColumn};
-use crate::search::advice::{Advice, ModelFile};
-use crate::search::assumed_stateless;
-use crate::search::cure::{Change, Fixer};
-use crate::trials::baseline::KnownWarnings;
-use crate::trials::conditions::Conditions;
-use crate::trials::consequences::Column;
-use crate::trials::effort::Effort;
-use crate::trials::progress::Progress;
-use crate::trials::stress::slower;
+use crate::advice::advise;
+use crate::advice::{Advice, ModelFile};
+use crate::assumed_stateless;
+use crate::cure::{Change, Fixer};
+use ::record::consequences::{Consequences, TableColumn};
+use ::record::error::StudyError;
 use confirm::Confirmed;
 use field::Field;
 use itertools::{Itertools, chain};
 use model::{Experiment, Loaded, Set, Template};
 use problem::Problem;
 use space::{Point, TunedKnob};
+use trials::baseline::KnownWarnings;
+use trials::conditions::Conditions;
+use trials::consequences::Column;
+use trials::consequences::consequences_of;
+use trials::effort::Effort;
+use trials::progress::Progress;
+use trials::stress::slower;
 
 /// The settings that the progress expects to get all their replications, in the search or after it.
 const USUAL_FINALISTS: u32 = 20;
@@ -225,7 +227,7 @@ fn describe(confirmed: &Confirmed<'_>, record: &mut Tune) {
     let (field, best, answer) = (&confirmed.field, &confirmed.best, &confirmed.answer);
     let (problem, sets) = (field.problem, field.problem.stated(answer));
     let tested = |point: &Point| field.found[point].tested.clone();
-    let mut advice = Advice::new(problem.file, &sets, |set| !problem.is_today(set));
+    let mut advice = advise(problem.file, &sets, |set| !problem.is_today(set));
     if *answer == problem.today {
         (advice.command, advice.patch) = (None, None);
     }
@@ -291,7 +293,7 @@ fn consequences(
         }
     }));
     let cases = field.problem.cases.iter().map(|it| it.name.clone());
-    Consequences::of(
+    consequences_of(
         &columns,
         cases.collect(),
         decision

@@ -4,18 +4,18 @@ use super::confirm::Confirmed;
 use super::goal::ALL_WORKLOADS;
 use super::problem::Problem;
 use super::{Tune, TunePlan, refused, search};
-use crate::StudyError;
-use crate::measure::key::{Figure, Kind};
-use crate::measure::objectives::objectives_of;
-use crate::search::advice::ModelFile;
-use crate::search::catalogue::yaml;
-use crate::search::cure::{Amount, Setting, Software, policy_settings};
-use crate::trials::progress::Progress;
+use crate::advice::ModelFile;
+use crate::catalogue::yaml;
+use crate::cure::{Amount, Setting, Software, policy_settings};
 use itertools::Itertools;
+use measure::key::{Figure, Kind};
+use measure::objectives::objectives_of;
 use model::{
     CallSite, EndpointKind, Experiment, Loaded, Set, Template, call_sites, effective_layers,
     endpoint_kind,
 };
+use record::error::StudyError;
+use trials::progress::Progress;
 
 const SLOW_CALL: &str = "circuit_breaker.slow_call";
 /// The slow-call thresholds that are tried, as shares of a policy's shortest timeout, or else of so many milliseconds.

@@ -4,22 +4,23 @@ use super::goal::{COST, Formula, prices};
 use super::policies::Policies;
 use super::space::{Point, Space, TunedKnob};
 use super::{Goal, TunePlan, refused};
-use crate::StudyError;
-use crate::measure::metrics::{Metric, Metrics};
-use crate::measure::objectives::objectives_of;
-use crate::measure::wanted::Wanted;
-use crate::search::advice::ModelFile;
-use crate::search::overlap;
-use crate::trials::bench::Bench;
-use crate::trials::effort::Effort;
-use crate::trials::fairness::changes_conditions;
-use crate::trials::memory_limit::check_memory;
-use crate::trials::progress::Progress;
-use crate::trials::quantity::{ValueType, number};
+use crate::advice::ModelFile;
+use crate::overlap;
+use crate::tune::goal::named_goal;
 use itertools::Itertools;
+use measure::metrics::{Metric, Metrics};
+use measure::objectives::objectives_of;
+use measure::wanted::Wanted;
 use model::{Experiment, Loaded, Model, Scenario, Set, Template};
+use record::error::StudyError;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
+use trials::bench::Bench;
+use trials::effort::Effort;
+use trials::fairness::changes_conditions;
+use trials::memory_limit::check_memory;
+use trials::progress::Progress;
+use trials::quantity::{ValueType, number};
 
 /// The probability of a wrong verdict at one look.
 const ERROR: f64 = 0.01;
@@ -99,7 +100,7 @@ impl<'a> Problem<'a> {
         let both = [&loaded.model, &model].map(|it| Metric::of(it, &Wanted::ALL));
         let metrics = Vec::from_iter(both.into_iter().flatten().unique_by(|it| it.name.clone()));
         for (name, maximize) in &plan.goals {
-            let goal = Goal::named(name, *maximize, &problem.space, loaded, &metrics)?;
+            let goal = named_goal(name, *maximize, &problem.space, loaded, &metrics)?;
             if problem.goals.iter().any(|other| other.name == goal.name) {
                 return Err(refused(format!("`{name}` is a goal twice")));
             }
@@ -138,7 +139,7 @@ impl<'a> Problem<'a> {
         if let Some(worst) = missed.iter().min_by(|a, b| a.margin.total_cmp(&b.margin)) {
             let (name, maximize) = (worst.one.objective.metric(), worst.one.objective.is_least());
             let metrics = Metric::of(&self.loaded.model, &Wanted::ALL);
-            self.goals[0] = Goal::named(&name, maximize, &self.space, self.loaded, &metrics)?;
+            self.goals[0] = named_goal(&name, maximize, &self.space, self.loaded, &metrics)?;
         }
         Ok(())
     }

@@ -1,13 +1,13 @@
 //! What a search for the best setting has found.
 
-use crate::measure::objectives::{Objective, ObjectiveVerdict, Verdict};
-use crate::record::Estimate;
-use crate::record::consequences::Consequences;
-use crate::record::keywords::keywords;
-use crate::search::advice::{Advice, OtherAnswer, Settings};
-use crate::trials::ranking::{Goal, Rationale};
+use crate::advice::{Advice, OtherAnswer, Settings};
+use measure::objectives::{Objective, ObjectiveVerdict, Verdict};
+use record::Estimate;
+use record::consequences::Consequences;
+use record::keywords;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use trials::ranking::{Goal, Rationale};
 
 keywords! {
     /// What to do.

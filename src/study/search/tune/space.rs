@@ -4,13 +4,13 @@
 
 use super::guess::{Kernel, likeness};
 use super::{Bound, refused};
-use crate::StudyError;
-use crate::search::points::is_condition;
-use crate::search::points::{holds, latin_hypercube, points};
-use crate::search::with;
-use crate::trials::quantity::{ValueType, number, significant};
+use crate::points::is_condition;
+use crate::points::{holds, latin_hypercube, points};
+use crate::with;
 use itertools::Itertools;
 use model::{Axis, Experiment, Sampling, Set};
+use record::error::StudyError;
+use trials::quantity::{ValueType, number, significant};
 
 /// A sampled range has this many steps.
 const STEPS: u32 = 100;

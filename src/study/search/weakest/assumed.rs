@@ -6,13 +6,13 @@ use super::minutes::{Ledger, total_of};
 use super::search::{Faults, Search};
 use super::staged::{Staged, Tested};
 use super::{Dependence, Weakest, WeakestPlan, name};
-use crate::StudyError;
-use crate::search::assumptions::{End, left_open, try_ends};
-use crate::search::catalogue::{Entry, SECTION};
-use crate::trials::effort::FAR_MISSED;
-use crate::trials::evaluate::fill;
+use crate::assumptions::{End, left_open, try_ends};
+use crate::catalogue::{Entry, SECTION};
 use model::{Alternatives, Assumption, Loaded, Set};
+use record::error::StudyError;
 use std::collections::BTreeMap;
+use trials::effort::FAR_MISSED;
+use trials::evaluate::fill;
 
 /// The events for all assumptions.
 const BUDGET: f64 = 60e6;

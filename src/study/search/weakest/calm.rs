@@ -3,13 +3,13 @@
 use super::course::Scale;
 use super::glance::Usual;
 use super::staged::Staged;
-use crate::StudyError;
-use crate::measure::key::Figure;
-use crate::measure::objectives::{Judged, Objective, Verdict};
-use crate::trials::conditions::Conditions;
-use crate::trials::effort::Effort;
-use crate::trials::quantity::significant;
+use measure::key::Figure;
+use measure::objectives::{Judged, Objective, Verdict};
 use model::{Loaded, Set, Source, without_faults};
+use record::error::StudyError;
+use trials::conditions::Conditions;
+use trials::effort::Effort;
+use trials::quantity::significant;
 
 /// With less availability, there is nothing left for faults to break.
 const MIN_AVAILABILITY: f64 = 0.5;

@@ -4,14 +4,14 @@ use super::course::Scale;
 use super::glance::Usual;
 use super::minutes::Odds;
 use super::staged::Staged;
-use crate::StudyError;
-use crate::search::catalogue::{Entry, Mirrors, Stage, manual_recovery};
-use crate::trials::bench::Bench;
-use crate::trials::effort::Effort;
-use crate::trials::evaluate::fill;
+use crate::catalogue::{Entry, Mirrors, Stage, manual_recovery};
 use model::Loaded;
+use record::error::StudyError;
 use std::collections::BTreeMap;
 use std::ops::Range;
+use trials::bench::Bench;
+use trials::effort::Effort;
+use trials::evaluate::fill;
 
 /// A model at its peak, with what it does without faults.
 pub(crate) struct Costs<'a> {

@@ -5,19 +5,19 @@
 use super::minutes::Odds;
 use super::staged::Staged;
 use super::subject::{Subject, is_change};
-use crate::StudyError;
-use crate::measure::cascade::windows_before;
-use crate::measure::history::History;
-use crate::measure::key::Figure;
-use crate::search::catalogue::{Entry, Kind, YEAR};
-use crate::search::losses::moving;
-use crate::trials::effort::Effort;
-use crate::trials::follow::Following;
-use crate::trials::phases::Phases;
-use crate::trials::variant::Variant;
+use crate::catalogue::{Entry, Kind, YEAR};
+use crate::losses::moving;
 use clock::{Duration, Instant};
+use measure::cascade::windows_before;
+use measure::history::History;
+use measure::key::Figure;
 use model::Model;
+use record::error::StudyError;
 use std::ops::Range;
+use trials::effort::Effort;
+use trials::follow::Following;
+use trials::phases::Phases;
+use trials::variant::Variant;
 
 /// From this loss on, all requests are bad but those that were under way.
 const ALL: f64 = 0.98;

@@ -7,15 +7,15 @@
 use super::course::{Courses, Scale};
 use super::minutes::Odds;
 use super::staged::{Staged, Tested};
-use crate::StudyError;
-use crate::measure::objectives::Verdict;
-use crate::measure::topology::steps;
-use crate::search::catalogue::{Entry, Kind, YEAR};
-use crate::trials::effort::FAR_MISSED;
+use crate::catalogue::{Entry, Kind, YEAR};
 use itertools::Itertools;
+use measure::objectives::Verdict;
+use measure::topology::steps;
 use model::{Model, Step};
+use record::error::StudyError;
 use std::iter::zip;
 use std::sync::{Mutex, PoisonError};
+use trials::effort::FAR_MISSED;
 
 /// A set is confirmed if it leaves less than this of an objective, and this much less than is left without faults.
 const SUSPECT: (f64, f64) = (0.25, 0.1);

@@ -3,20 +3,20 @@
 //! same sets either way.
 
 use super::staged::{Staged, Tested};
-use crate::StudyError;
-use crate::measure::key::Figure;
-use crate::measure::objectives::{Judged, Verdict, WORST};
-use crate::search::bottleneck::resources;
-use crate::search::catalogue::{Entry, Hit, Stage};
-use crate::trials::baseline::Baseline;
-use crate::trials::bench::OVERHEAD;
-use crate::trials::effort::{Effort, FAR_MISSED};
-use crate::trials::outcome::Outcome;
-use crate::trials::variant::Variant;
+use crate::bottleneck::resources;
+use crate::catalogue::{Entry, Hit, Stage};
 use clock::Duration;
 use itertools::izip;
+use measure::key::Figure;
+use measure::objectives::{Judged, Verdict, WORST};
 use policy::config::LayerConfig::{CircuitBreaker, ClientThrottle, ConcurrencyLimit};
+use record::error::StudyError;
 use std::collections::BTreeMap;
+use trials::baseline::Baseline;
+use trials::bench::OVERHEAD;
+use trials::effort::{Effort, FAR_MISSED};
+use trials::outcome::Outcome;
+use trials::variant::Variant;
 
 /// A glance is its own confirmation if it misses an objective by this margin, and errs with this probability at most.
 const OBVIOUS: (f64, f64) = (-20.0, 1e-6);

@@ -4,7 +4,7 @@ use super::course::Course;
 use super::examiner::Effect;
 use super::search::{Faults, Search};
 use super::subject::Subject;
-use crate::search::catalogue::{Entry, Rate, YEAR, manual_recovery};
+use crate::catalogue::{Entry, Rate, YEAR, manual_recovery};
 use itertools::Itertools;
 use model::Sources;
 use stats::Summary;

@@ -20,9 +20,9 @@ mod search;
 mod shrink;
 mod staged;
 mod subject;
-pub(crate) mod tipping;
+pub mod tipping;
 
-pub use crate::search::catalogue::{Kind, Rate, Scope};
+pub use crate::catalogue::{Kind, Rate, Scope};
 pub(crate) use costs::Costs;
 pub use record::{
     Budget, Coverage, Dependence, Part, Scenario, Threshold, Tolerated, Uncertainty, Weakest,
@@ -30,19 +30,19 @@ pub use record::{
 };
 pub use tipping::{Tipping, TippingEffect, TippingFix, TippingPoint};
 
-use crate::StudyError;
-use crate::search::advice::ModelFile;
-use crate::search::catalogue::{Entry, Level, Mirrors, Stage, catalogue, manual_recovery};
-use crate::search::saturation;
-use crate::trials::bench::Bench;
-use crate::trials::effort::Depth;
-use crate::trials::progress::Progress;
+use crate::advice::ModelFile;
+use crate::catalogue::{Entry, Level, Mirrors, Stage, catalogue, manual_recovery};
+use crate::saturation;
+use ::record::error::StudyError;
 use examiner::Examiner;
 use itertools::Itertools;
 use model::{Loaded, Template};
 use ranking::Ranking;
 use search::Search;
 use staged::Staged;
+use trials::bench::Bench;
+use trials::effort::Depth;
+use trials::progress::Progress;
 
 /// Where all rates are guesses, the tipping points get the rest of the budgets for the ranking by downtime.
 const DETAIL_AT_GUESSED_RATES: f64 = 0.2;

@@ -7,16 +7,16 @@ use super::scenarios::{self, implied, scenario, shown};
 use super::search::{Faults, Search};
 use super::staged::Staged;
 use super::{Budget, Part, Tolerated, Uncertainty, Weakest, Weakness, name};
-use crate::StudyError;
-use crate::diagnosis::content::diagnosis::Symptom;
-use crate::diagnosis::explain_and_diagnose;
-use crate::measure::objectives::Verdict;
-use crate::search::advice::ModelFile;
-use crate::search::catalogue::{DEPLOYMENTS, Entry, FAULTS, Kind, PUSHES, Scope, Size, YEAR};
-use crate::trials::effort::FAR_MISSED;
+use crate::advice::ModelFile;
+use crate::catalogue::{DEPLOYMENTS, Entry, FAULTS, Kind, PUSHES, Scope, Size, YEAR};
+use diagnosis::content::diagnosis::Symptom;
+use diagnosis::explain_and_diagnose;
 use itertools::Itertools;
+use measure::objectives::Verdict;
 use model::Loaded;
+use record::error::StudyError;
 use std::collections::BTreeMap;
+use trials::effort::FAR_MISSED;
 
 /// The events for explanations, for shrinking, and for thresholds.
 const EXPLAINING: f64 = 20e6;

@@ -1,10 +1,10 @@
 //! What a search for the weakest points has found.
 
 use super::tipping::{AsWritten, Tipping};
-use crate::measure::objectives::{Harm, ObjectiveVerdict};
-use crate::record::bottleneck::Bottleneck;
-use crate::record::keywords::keywords;
-use crate::search::catalogue::{Kind, Rate, Scope};
+use crate::catalogue::{Kind, Rate, Scope};
+use measure::objectives::{Harm, ObjectiveVerdict};
+use record::bottleneck::Bottleneck;
+use record::keywords;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;

@@ -2,15 +2,15 @@
 
 use super::Scenario;
 use super::staged::Staged;
-use crate::measure::objectives::{Judgement, Objective};
-use crate::search::advice::{ModelFile, diff, latest};
-use crate::search::catalogue::{Entry, FAULTS, yaml};
-use crate::search::shell::run_command;
-use crate::trials::quantity::significant;
+use crate::advice::{ModelFile, diff, latest};
+use crate::catalogue::{Entry, FAULTS, yaml};
+use crate::shell::run_command;
+use measure::objectives::{Judgement, Objective};
 use model::{Set, Template};
 use policy::custom::Registry;
 use serde_json::Value;
 use std::path::Path;
+use trials::quantity::significant;
 
 /// The letters of a name; a model allows 100.
 const MAX_NAME: usize = 90;

@@ -6,9 +6,9 @@ use super::Coverage;
 use super::examiner::{Effect, Examiner, Finding};
 use super::minutes::Odds;
 use super::staged::Tested;
-use crate::StudyError;
-use crate::search::catalogue::{Entry, Kind, Mirrors, Shape};
+use crate::catalogue::{Entry, Kind, Mirrors, Shape};
 use itertools::Itertools;
+use record::error::StudyError;
 use std::collections::BTreeMap;
 
 /// The events for single faults, for pairs, and for each larger size.

@@ -2,13 +2,13 @@
 
 use super::Threshold;
 use super::examiner::Examiner;
-use crate::StudyError;
-use crate::measure::objectives::{Judgement, WORST};
-use crate::search::catalogue::{Entry, Kind, Size};
-use crate::trials::effort::Effort;
-use crate::trials::quantity::significant;
-use crate::trials::threshold::{self, Scale};
+use crate::catalogue::{Entry, Kind, Size};
 use clock::Duration;
+use measure::objectives::{Judgement, WORST};
+use record::error::StudyError;
+use trials::effort::Effort;
+use trials::quantity::significant;
+use trials::threshold::{self, Scale};
 
 /// A range is narrowed to this share, which is less than the noise of its runs; to the second if these are long.
 const WIDTHS: (f64, f64) = (1.0 / 64.0, 1.0 / 16.0);

@@ -1,17 +1,17 @@
 //! Tests whether the objectives hold under some faults, on a stage and within budgets of work.
 
 use super::glance::Usual;
-use crate::StudyError;
-use crate::measure::objectives::{Judgement, Objective, Verdict};
-use crate::record::bottleneck::Bottleneck;
-use crate::search::bottleneck::{bottleneck, fullest, is_short};
-use crate::search::catalogue::{Entry, Stage};
-use crate::trials::bench::{Bench, OVERHEAD};
-use crate::trials::effort::{Depth, Effort};
-use crate::trials::evaluate::fill;
-use crate::trials::outcome::Outcome;
+use crate::bottleneck::{bottleneck, fullest, is_short};
+use crate::catalogue::{Entry, Stage};
+use measure::objectives::{Judgement, Objective, Verdict};
 use model::Model;
+use record::bottleneck::Bottleneck;
+use record::error::StudyError;
 use std::collections::BTreeMap;
+use trials::bench::{Bench, OVERHEAD};
+use trials::effort::{Depth, Effort};
+use trials::evaluate::fill;
+use trials::outcome::Outcome;
 
 /// The work between two looks at the budget, in events.
 const BATCH: u64 = 2_000_000;

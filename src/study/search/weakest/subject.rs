@@ -3,9 +3,9 @@
 //! A request is bad if it fails, hangs, or takes longer than the highest latency limit of its workload. A message is bad
 //! if it is lost, is later than the highest limit of its queue, or cannot be published.
 
-use crate::measure::figures::queue::delay_limits;
-use crate::measure::history::History;
 use clock::Duration;
+use measure::figures::queue::delay_limits;
+use measure::history::History;
 use model::{LatencyQuantile, Model, Source};
 use std::ops::Range;
 

@@ -1,8 +1,8 @@
 //! Folders of format 1 have no list of their files, so these are recognised by name.
 
-use crate::search::hash::sha256;
-use crate::store::output::ownership::{ResultFiles, ResultKind};
-use crate::store::output::read_json;
+use crate::output::ownership::{ResultFiles, ResultKind};
+use crate::output::read_json;
+use search::hash::sha256;
 use serde_json::Value;
 use std::fs;
 use std::path::Path;

@@ -4,10 +4,10 @@
 
 pub(super) mod format_1;
 
-use crate::record::RunRecord;
-use crate::search::shell::plugin_flag;
-use crate::store::output::signature::CommentSyntax;
+use crate::output::signature::CommentSyntax;
+use record::RunRecord;
 use regex_lite::{Captures, Regex};
+use search::shell::plugin_flag;
 
 /// The text of a stored JSON file as this release would have written it.
 pub fn migrated(json: String) -> String {
@@ -61,33 +61,4 @@ pub(super) fn is_own_unsigned(text: &[u8], syntax: CommentSyntax) -> bool {
         CommentSyntax::Roff => ".TH stormglass",
     };
     String::from_utf8_lossy(&text[..text.len().min(HEAD)]).contains(mark)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use serde_json::{Value, json};
-
-    #[test]
-    fn the_commands_of_plugins_become_variables() {
-        let old = r"run m.yaml '--plugin=a=TOKEN='\''x y'\'' a.py' --plugin=b=./b --seed 1";
-        let new = r#"run m.yaml --plugin=a="${PLUGIN_A:?}" --plugin=b="${PLUGIN_B:?}" --seed 1"#;
-        let [old, new] = [old, new].map(|command| json!({"command": command}).to_string());
-        assert_eq!(migrated(old), new);
-        assert_eq!(migrated(new.clone()), new);
-    }
-
-    #[test]
-    fn an_slo_without_a_verdict_gets_one() {
-        for (met, confidence, verdict) in [
-            (true, "yes", "met"),
-            (false, "unknown", "missed"),
-            (true, "unclear", "unclear"),
-        ] {
-            let old = format!(r#"{{"value": null, "met": {met}, "confidence": "{confidence}"}}"#);
-            let new = migrated(old);
-            assert_eq!(new.parse::<Value>().unwrap()["verdict"], verdict);
-            assert_eq!(migrated(new.clone()), new);
-        }
-    }
 }

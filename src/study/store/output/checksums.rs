@@ -2,7 +2,7 @@
 //!
 //! Files are read in pieces, as those of a large model have tens of megabytes.
 
-use crate::search::hash::sha256_of;
+use search::hash::sha256_of;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -15,10 +15,10 @@ const KEY: &str = "\"folder\": ";
 /// Replaces the hash of the main file itself while that is computed.
 const BLANK: &str = "0000000000000000000000000000000000000000000000000000000000000000";
 /// A list is within this many bytes from the end of its file: enough for thousands of files.
-const TAIL: u64 = 1 << 20;
+pub const TAIL: u64 = 1 << 20;
 
 #[derive(Serialize, Deserialize)]
-pub(crate) struct Checksums {
+pub struct Checksums {
     folder_format: u32,
     /// The model files, or the experiment.
     pub(crate) from: Vec<String>,
@@ -26,12 +26,12 @@ pub(crate) struct Checksums {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) partial: bool,
     /// SHA-256 by name.
-    files: BTreeMap<String, String>,
+    pub files: BTreeMap<String, String>,
 }
 
 impl Checksums {
     /// Adds the list of these files of a folder to the `main` one, if that is among them.
-    pub(crate) fn write(
+    pub fn write(
         folder: &Path,
         main: &str,
         names: &[String],
@@ -75,7 +75,7 @@ impl Checksums {
     }
 
     /// The list in a main file, if it is where it was written.
-    pub(crate) fn at_the_end(main: &Path) -> Option<Self> {
+    pub fn at_the_end(main: &Path) -> Option<Self> {
         let end = Tail::of(File::open(main).ok()?).ok()?;
         let checksums = str::from_utf8(&end.bytes[end.find(KEY)? + KEY.len()..]).ok()?;
         serde_json::from_str(checksums.trim_end().strip_suffix('}')?).ok()
@@ -86,7 +86,7 @@ impl Checksums {
     }
 
     /// Whether a file of the list is as it was written.
-    pub(crate) fn is_intact(&self, folder: &Path, name: &str, main: &str) -> bool {
+    pub fn is_intact(&self, folder: &Path, name: &str, main: &str) -> bool {
         let (path, known) = (folder.join(name), &self.files[name]);
         let hash = || {
             let mut end = Tail::of(File::open(&path)?)?;
@@ -134,34 +134,5 @@ impl Tail {
     fn hash_of_file(&mut self) -> io::Result<String> {
         self.file.rewind()?;
         sha256_of(&mut (&self.file).take(self.start).chain(&self.bytes[..]))
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use std::fs;
-
-    #[test]
-    fn a_change_is_noticed_anywhere_in_a_long_file() {
-        let folder = tempfile::tempdir().unwrap();
-        let (folder, main) = (folder.path(), folder.path().join("main.json"));
-        let long = "é".repeat(TAIL as usize);
-        fs::write(&main, format!("{{\"first\": \"{long}\", \"last\": 1}}\n")).unwrap();
-        fs::write(folder.join("other"), "abc").unwrap();
-        let names = ["main.json".into(), "other".into()];
-        Checksums::write(folder, "main.json", &names, &[], false).unwrap();
-
-        let text = fs::read_to_string(&main).unwrap();
-        let value: serde_json::Value = serde_json::from_str(&text).unwrap();
-        assert!(value["first"] == long);
-        let checksums = Checksums::at_the_end(&main).unwrap();
-        // FIPS 180-2, appendix B.1.
-        assert!(checksums.files["other"].starts_with("ba7816bf8f01cfea"));
-        assert!(checksums.is_intact(folder, "main.json", "main.json"));
-        for key in ["first", "last"] {
-            fs::write(&main, text.replace(key, &key.to_uppercase())).unwrap();
-            assert!(!checksums.is_intact(folder, "main.json", "main.json"));
-        }
     }
 }

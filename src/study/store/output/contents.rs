@@ -23,7 +23,7 @@ impl Contents<'_> {
         }
     }
 
-    pub(crate) fn write_to(&self, to: &mut dyn Write) -> io::Result<()> {
+    pub fn write_to(&self, to: &mut dyn Write) -> io::Result<()> {
         match self {
             Self::Bytes(bytes) => to.write_all(bytes),
             Self::Streamed(write) => write(to),

@@ -3,10 +3,10 @@
 //! Every result has one file that determines its kind. It has a [`Checksums`] of all files that were written with
 //! it.
 
-use crate::store::migration::format_1;
-use crate::store::output::atomic_swap::{exists, is_plain};
-use crate::store::output::checksums::Checksums;
-use crate::store::output::read_json;
+use crate::migration::format_1;
+use crate::output::atomic_swap::{exists, is_plain};
+use crate::output::checksums::Checksums;
+use crate::output::read_json;
 use serde_json::Value;
 use std::fs;
 use std::path::Path;
@@ -94,7 +94,7 @@ impl ResultKind {
     }
 
     /// Files that every result of this kind has; the first is the one that determines it.
-    pub(crate) fn always(self) -> &'static [&'static str] {
+    pub fn always(self) -> &'static [&'static str] {
         match self {
             Self::Run => &[
                 "result.json",

@@ -3,12 +3,12 @@
 //! A file is written as a whole or not at all, so that a kill loses only the cells that were running. A cell
 //! that cannot be read is run again.
 
-use crate::StudyError;
-use crate::measure::json::to_json;
-use crate::search::sweep::design::SweepDesign;
-use crate::search::sweep::{CellResult, Cells, Outline};
-use crate::store::output::{read_json, write_files};
+use crate::output::{read_json, write_files};
 use itertools::Itertools;
+use measure::json::to_json;
+use record::error::StudyError;
+use search::sweep::design::SweepDesign;
+use search::sweep::{CellResult, Cells, Outline};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::fs;

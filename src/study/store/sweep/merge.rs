@@ -1,9 +1,9 @@
 //! Merges the shards of several machines into the same result that one machine would give.
 
 use super::cells::{CellStore, ShardRecord};
-use crate::search::shell::shell_line;
-use crate::search::sweep::{CellResult, Outline};
 use itertools::Itertools;
+use search::shell::shell_line;
+use search::sweep::{CellResult, Outline};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 

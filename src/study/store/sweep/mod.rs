@@ -2,12 +2,10 @@
 
 pub(super) mod cells;
 mod merge;
-mod source;
+pub mod source;
 mod tasks;
-#[cfg(test)]
-mod tests;
 
 pub use cells::CellStore;
 pub use merge::{MergeError, merge};
-pub use source::plain_path;
+pub use source::{plain_path, source_of};
 pub use tasks::{plan_schema, tasks};

@@ -2,10 +2,10 @@
 //! and the files that they write.
 
 use super::cells::{CellStore, file_of_cell, file_of_shard};
-use crate::measure::json::{schema_of, to_json};
-use crate::search::sweep::manifest::{labels, settings};
-use crate::search::sweep::{Cell, Outline, Program, ReplicationRange, Source};
+use measure::json::{schema_of, to_json};
 use schemars::JsonSchema;
+use search::sweep::manifest::{labels, settings};
+use search::sweep::{Cell, Outline, Program, ReplicationRange, Source};
 use serde::Serialize;
 use std::collections::BTreeMap;
 

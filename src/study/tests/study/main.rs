@@ -3,10 +3,10 @@
 mod common_random_numbers;
 mod diagnosis;
 mod figures;
-mod floors;
 mod lost_work;
 mod meaning;
+mod memory;
 mod names;
 mod relations;
-mod rooms;
 mod traces;
+mod unit;

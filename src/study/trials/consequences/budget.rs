@@ -2,20 +2,17 @@
 
 use super::Reading;
 use super::readings::exactly;
-use crate::measure::key::{Figure, MetricKey};
-use crate::measure::objectives::ObjectiveVerdict;
-use crate::record::consequences::Subject;
-use crate::record::unit::Unit;
-use crate::record::{Estimate, Verdict};
-use crate::trials::variant::Variant;
+use crate::variant::Variant;
+use measure::key::{Figure, MetricKey};
+use measure::objectives::ObjectiveVerdict;
+use record::consequences::Subject;
+use record::unit::Unit;
+use record::{Estimate, Verdict};
 use stats::Summary;
 
 /// A reading for each SLO with a period. `usual` has the runs without a scenario, and each of the `incidents` has those of
 /// a scenario, and how often that happens in a second.
-pub(crate) fn error_budgets(
-    usual: &Variant<'_>,
-    incidents: &[(&Variant<'_>, f64)],
-) -> Vec<Reading> {
+pub fn error_budgets(usual: &Variant<'_>, incidents: &[(&Variant<'_>, f64)]) -> Vec<Reading> {
     let slos = usual
         .compliance()
         .filter(|_| !incidents.is_empty())

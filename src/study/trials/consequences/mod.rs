@@ -1,18 +1,18 @@
 //! Makes the table of consequences from what was measured of each setting.
 
-pub(crate) mod budget;
+pub mod budget;
 mod readings;
 
-pub(crate) use readings::{Reading, Results};
+pub use readings::{Reading, Results};
 
 use super::difference::paired;
 use super::ranking::{Evidence, UNNOTICED};
-use crate::measure::key::{Figure, Kind, MetricKey};
-use crate::record::Verdict;
-use crate::record::consequences::{
+use itertools::Itertools;
+use measure::key::{Figure, Kind, MetricKey};
+use record::Verdict;
+use record::consequences::{
     Advantage, Choice, Consequence, Consequences, Effect, RunCount, Subject, TableColumn, WorstRuns,
 };
-use itertools::Itertools;
 use std::collections::BTreeMap;
 
 /// A table has dozens of rows, of which few may differ by chance.
@@ -27,77 +27,75 @@ const COLLAPSE_SHARE: f64 = 0.1;
 
 /// A setting, with its readings in all scenarios.
 #[derive(Clone)]
-pub(crate) struct Column {
-    pub(crate) heading: TableColumn,
-    pub(crate) is_baseline: bool,
-    pub(crate) readings: Vec<Reading>,
+pub struct Column {
+    pub heading: TableColumn,
+    pub is_baseline: bool,
+    pub readings: Vec<Reading>,
 }
 
-impl Consequences {
-    /// Of one setting or more, the best first. The row that is `deciding` in their ranking is always shown.
-    pub(crate) fn of(
-        columns: &[Column],
-        scenarios: Vec<String>,
-        deciding: Option<&Evidence>,
-        is_fair: bool,
-    ) -> Self {
-        let mut all: Vec<_> = aligned(columns)
-            .iter()
-            .map(|cells| Candidate::of(cells, deciding))
-            .collect();
-        let has_slos = all.iter().any(|it| it.row.subject == Subject::Slo);
-        let keys = all.iter().filter_map(|it| MetricKey::parse(&it.row.metric));
-        let has_several_workloads = !keys
-            .filter(|key| key.kind == Kind::Workload)
-            .map(|key| key.component)
-            .all_equal();
-        // A table without a row would not show what the settings have in common.
-        if columns.len() == 1 || !all.iter().any(|it| it.is_shown) {
-            all.iter_mut().for_each(|it| it.is_shown |= it.is_main);
-        }
-        let mut rows = Vec::from_iter(all.into_iter().filter(|it| it.is_shown).map(|it| it.row));
-        rows.sort_by_key(|row| {
-            (
-                row.scenario.is_none(),
-                row.scenario,
-                row.subject != Subject::Slo,
-                row.subject,
-            )
-        });
-        let mut table = Self {
-            choice: Choice::None,
-            settings: columns.iter().map(|it| it.heading.clone()).collect(),
-            baseline: columns.iter().position(|it| it.is_baseline),
-            scenarios,
-            has_slos,
-            has_several_workloads,
-            rows,
-        };
-        if is_fair {
-            table.choice = table.fair_choice();
-        }
-        table
+/// Of one setting or more, the best first. The row that is `deciding` in their ranking is always shown.
+pub fn consequences_of(
+    columns: &[Column],
+    scenarios: Vec<String>,
+    deciding: Option<&Evidence>,
+    is_fair: bool,
+) -> Consequences {
+    let mut all: Vec<_> = aligned(columns)
+        .iter()
+        .map(|cells| Candidate::of(cells, deciding))
+        .collect();
+    let has_slos = all.iter().any(|it| it.row.subject == Subject::Slo);
+    let keys = all.iter().filter_map(|it| MetricKey::parse(&it.row.metric));
+    let has_several_workloads = !keys
+        .filter(|key| key.kind == Kind::Workload)
+        .map(|key| key.component)
+        .all_equal();
+    // A table without a row would not show what the settings have in common.
+    if columns.len() == 1 || !all.iter().any(|it| it.is_shown) {
+        all.iter_mut().for_each(|it| it.is_shown |= it.is_main);
     }
-
-    /// The same for a search among many settings. It keeps the first two, the baseline, and the best rival that objects.
-    pub(crate) fn of_nearest_rivals(
-        columns: Vec<Column>,
-        scenarios: Vec<String>,
-        deciding: Option<&Evidence>,
-    ) -> Self {
-        let all = Self::of(&columns, scenarios, deciding, true);
-        let objector = all.objections().iter().map(|it| it.rival).min();
-        let kept = columns
-            .into_iter()
-            .enumerate()
-            .filter(|(at, it)| *at < 2 || it.is_baseline || Some(*at) == objector);
-        Self::of(
-            &Vec::from_iter(kept.map(|(_, it)| it)),
-            all.scenarios,
-            deciding,
-            true,
+    let mut rows = Vec::from_iter(all.into_iter().filter(|it| it.is_shown).map(|it| it.row));
+    rows.sort_by_key(|row| {
+        (
+            row.scenario.is_none(),
+            row.scenario,
+            row.subject != Subject::Slo,
+            row.subject,
         )
+    });
+    let mut table = Consequences {
+        choice: Choice::None,
+        settings: columns.iter().map(|it| it.heading.clone()).collect(),
+        baseline: columns.iter().position(|it| it.is_baseline),
+        scenarios,
+        has_slos,
+        has_several_workloads,
+        rows,
+    };
+    if is_fair {
+        table.choice = table.fair_choice();
     }
+    table
+}
+
+/// The same for a search among many settings. It keeps the first two, the baseline, and the best rival that objects.
+pub fn consequences_of_nearest_rivals(
+    columns: Vec<Column>,
+    scenarios: Vec<String>,
+    deciding: Option<&Evidence>,
+) -> Consequences {
+    let all = consequences_of(&columns, scenarios, deciding, true);
+    let objector = all.objections().iter().map(|it| it.rival).min();
+    let kept = columns
+        .into_iter()
+        .enumerate()
+        .filter(|(at, it)| *at < 2 || it.is_baseline || Some(*at) == objector);
+    consequences_of(
+        &Vec::from_iter(kept.map(|(_, it)| it)),
+        all.scenarios,
+        deciding,
+        true,
+    )
 }
 
 /// For each metric in each scenario: its reading in each setting that has one.

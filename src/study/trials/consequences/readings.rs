@@ -1,14 +1,14 @@
 //! Which metrics of a setting can become rows of the table.
 
-use crate::measure::figures::times::Statistic;
-use crate::measure::key::{Figure, Kind, MetricKey};
-use crate::measure::objectives::{Compliance, Harm, ObjectiveVerdict};
-use crate::record::consequences::Subject;
-use crate::record::ranking::Goal;
-use crate::record::replication::contributions;
-use crate::record::unit::{Better, Unit};
-use crate::record::{Estimate, Verdict};
-use crate::trials::variant::Variant;
+use crate::variant::Variant;
+use measure::figures::times::Statistic;
+use measure::key::{Figure, Kind, MetricKey};
+use measure::objectives::{Compliance, Harm, ObjectiveVerdict};
+use record::consequences::Subject;
+use record::ranking::Goal;
+use record::replication::contributions;
+use record::unit::{Better, Unit};
+use record::{Estimate, Verdict};
 
 /// Without an SLO, these differences are too small for a row: a few requests, a millisecond, and a second of recovery.
 const NEGLIGIBLE_SHARE: f64 = 0.001;
@@ -21,28 +21,28 @@ const NEGLIGIBLE_COUNT: f64 = 0.25;
 
 /// One metric of one setting in one scenario.
 #[derive(Clone)]
-pub(crate) struct Reading {
+pub struct Reading {
     pub(crate) scenario: Option<usize>,
     pub(crate) subject: Subject,
-    pub(crate) metric: String,
+    pub metric: String,
     pub(crate) unit: Unit,
     pub(crate) is_more_better: bool,
     pub(crate) value: Estimate,
     /// What each run contributes to it; empty if that is not known.
     pub(crate) runs: Vec<Option<f64>>,
     /// A difference up to this size never matters.
-    pub(crate) negligible: f64,
-    pub(crate) verdict: Option<Verdict>,
+    pub negligible: f64,
+    pub verdict: Option<Verdict>,
     /// For a latency: the availability of its workload.
     pub(super) served: Option<f64>,
     pub(super) target: Option<f64>,
     pub(super) period_s: Option<f64>,
-    pub(crate) count: Option<f64>,
+    pub count: Option<f64>,
     /// For a time to recover, and for an error budget: the share of the runs that recover.
     pub(super) recovered: Option<Box<Self>>,
-    pub(crate) is_named: bool,
+    pub is_named: bool,
     /// Whether its row is shown even if the settings do not differ.
-    pub(crate) is_needed: bool,
+    pub is_needed: bool,
     /// Another row says the same.
     pub(super) repeats_a_row: bool,
     /// Lost work does, where there is none.
@@ -75,12 +75,12 @@ impl Reading {
     }
 
     /// The amount of a resource.
-    pub(crate) fn cost(name: String, amount: f64) -> Self {
+    pub fn cost(name: String, amount: f64) -> Self {
         Self::new(Subject::Cost, name, Unit::Count, exactly(amount))
     }
 
     /// A goal of a search, with its value in each run.
-    pub(crate) fn goal(goal: &Goal, value: Estimate, runs: Vec<Option<f64>>) -> Self {
+    pub fn goal(goal: &Goal, value: Estimate, runs: Vec<Option<f64>>) -> Self {
         Self {
             is_more_better: goal.maximize,
             is_named: true,
@@ -123,19 +123,19 @@ pub(super) fn exactly(value: f64) -> Estimate {
 }
 
 /// The results of a setting in a scenario. The functions take the position of a key.
-pub(crate) struct Results<'a> {
-    pub(crate) scenario: usize,
-    pub(crate) compliance: Option<&'a Compliance>,
-    pub(crate) keys: &'a [(usize, MetricKey<'a>)],
-    pub(crate) estimate: &'a dyn Fn(usize) -> Estimate,
-    pub(crate) runs: &'a dyn Fn(usize) -> Vec<Option<f64>>,
+pub struct Results<'a> {
+    pub scenario: usize,
+    pub compliance: Option<&'a Compliance>,
+    pub keys: &'a [(usize, MetricKey<'a>)],
+    pub estimate: &'a dyn Fn(usize) -> Estimate,
+    pub runs: &'a dyn Fn(usize) -> Vec<Option<f64>>,
     /// The cases in a run of which a metric is a share.
-    pub(crate) cases: &'a dyn Fn(usize) -> Option<f64>,
+    pub cases: &'a dyn Fn(usize) -> Option<f64>,
 }
 
 impl Variant<'_> {
     /// Its readings as the scenario at this position. The user has `named` some metrics.
-    pub(crate) fn readings(
+    pub fn readings(
         &self,
         scenario: usize,
         compliance: Option<&Compliance>,
@@ -163,7 +163,7 @@ impl Variant<'_> {
 }
 
 impl Results<'_> {
-    pub(crate) fn readings(&self, named: &[String]) -> Vec<Reading> {
+    pub fn readings(&self, named: &[String]) -> Vec<Reading> {
         Vec::from_iter(self.keys.iter().filter_map(|&(at, key)| {
             let is_named = named.iter().any(|name| MetricKey::parse(name) == Some(key));
             let subject = match self.subject(key) {

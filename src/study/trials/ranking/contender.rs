@@ -1,41 +1,43 @@
 //! A setting as the ranking sees it. This is plain data, so that it can come from runs or from the stored cells of a sweep.
 
 use super::cost::Cost;
+use super::criterion::{AFTER_GOALS, BEFORE_GOALS};
 use super::score::{Term, mean};
 use super::terms::Cell;
-use super::{CRITERION_SIGNIFICANCE, Criterion, Evidence, Goal, Lead, RankInput, Score};
-use crate::measure::key::{Figure, MetricKey};
-use crate::measure::metrics::Metric;
-use crate::measure::objectives::{Compliance, Verdict};
-use crate::record::replication::contributions;
-use crate::trials::consequences::Reading;
-use crate::trials::difference::Difference;
-use crate::trials::variant::Variant;
+use super::{CRITERION_SIGNIFICANCE, Criterion, Evidence, Lead, RankInput, Score};
+use crate::consequences::Reading;
+use crate::difference::Difference;
+use crate::ranking::goal_of;
+use crate::variant::Variant;
 use itertools::{Itertools, chain};
+use measure::key::{Figure, MetricKey};
+use measure::metrics::Metric;
+use measure::objectives::{Compliance, Verdict};
+use record::replication::contributions;
 use std::iter::zip;
 
 /// What a setting needs, and what it does under all conditions.
 #[derive(Clone)]
-pub(crate) struct Contender {
+pub struct Contender {
     /// By criterion, in their order. Those of the SLOs and of the cost stay empty.
-    pub(super) scores: Vec<Score>,
+    pub scores: Vec<Score>,
     /// By condition, in the same order for all contenders.
     pub(super) verdicts: Vec<Verdict>,
     /// The first SLO that it is sure to miss.
     miss: Option<Evidence>,
     pub(super) cost: Cost,
     /// How far it is from the baseline. Without a reason for more, the smallest change is the least risk.
-    pub(crate) distance: f64,
+    pub distance: f64,
     has_slos: bool,
     pub(super) is_always_met: bool,
 }
 
 impl Contender {
     /// A setting that has its `goals`, but no condition yet.
-    pub(crate) fn new(goals: Vec<Score>, cost: Cost) -> Self {
-        let before = Criterion::BEFORE_GOALS.map(Score::new);
+    pub fn new(goals: Vec<Score>, cost: Cost) -> Self {
+        let before = BEFORE_GOALS.map(Score::new);
         Self {
-            scores: chain!(before, goals, Criterion::AFTER_GOALS.map(Score::new)).collect(),
+            scores: chain!(before, goals, AFTER_GOALS.map(Score::new)).collect(),
             verdicts: Vec::new(),
             miss: None,
             cost,
@@ -46,7 +48,7 @@ impl Contender {
     }
 
     /// A setting with its runs under each condition.
-    pub(crate) fn of(goals: Vec<Score>, variants: &[&Variant<'_>]) -> Self {
+    pub fn of(goals: Vec<Score>, variants: &[&Variant<'_>]) -> Self {
         let mut contender = Self::new(goals, Cost::of(&variants[0].model));
         for variant in variants {
             let keys = Vec::from_iter(variant.metrics().iter().map(Metric::key).enumerate());
@@ -57,7 +59,7 @@ impl Contender {
     }
 
     /// Adds a condition. `column` gives the [`contributions`] of its runs for the position of a key.
-    pub(crate) fn add(
+    pub fn add(
         &mut self,
         compliance: Option<&Compliance>,
         keys: &[(usize, MetricKey<'_>)],
@@ -98,7 +100,7 @@ impl Contender {
     }
 
     /// Adds the period as a last condition, with the error budgets that all others use together.
-    pub(crate) fn add_period(&mut self, budgets: &[Reading]) {
+    pub fn add_period(&mut self, budgets: &[Reading]) {
         let (condition, verdicts) = (
             self.verdicts.len(),
             budgets.iter().filter_map(|it| it.verdict),
@@ -122,7 +124,7 @@ impl Contender {
     }
 
     /// What it needs of each resource that is paid for.
-    pub(crate) fn costs(&self) -> Vec<Reading> {
+    pub fn costs(&self) -> Vec<Reading> {
         self.cost.readings()
     }
 
@@ -141,7 +143,7 @@ impl Contender {
     }
 
     /// Its shortfall; without SLOs, its lost work.
-    pub(crate) fn yardstick(&self) -> &Score {
+    pub fn yardstick(&self) -> &Score {
         self.score(if self.has_slos {
             &Criterion::Shortfall
         } else {
@@ -161,7 +163,7 @@ impl Contender {
     }
 
     /// The first criterion in which it is ahead of another by more than noise, unless it may be behind in an earlier one.
-    pub(crate) fn lead_over(&self, other: &Self) -> Option<Lead<()>> {
+    pub fn lead_over(&self, other: &Self) -> Option<Lead<()>> {
         let is_behind = |at: usize| {
             other.is_ahead(self, at) || other.scores[at].may_be_closer(&self.scores[at])
         };
@@ -188,7 +190,7 @@ impl Contender {
     }
 
     /// Whether the runs show that no criterion differs by enough to matter.
-    pub(crate) fn equals(&self, other: &Self) -> bool {
+    pub fn equals(&self, other: &Self) -> bool {
         self.verdicts == other.verdicts
             && zip(&self.scores, &other.scores)
                 .all(|(own, other)| own.against(other) == Difference::Same)
@@ -217,7 +219,7 @@ impl Contender {
 }
 
 /// The settings with their runs in each scenario, as the ranking sees them. The metrics that the user has `named` are the goals.
-pub(crate) fn contenders(settings: &[Vec<&Variant<'_>>], named: &[String]) -> Vec<Contender> {
+pub fn contenders(settings: &[Vec<&Variant<'_>>], named: &[String]) -> Vec<Contender> {
     let goals = Vec::from_iter(named.iter().filter_map(|name| {
         let key = MetricKey::parse(name)?;
         let has_it = |scenario: &usize| {
@@ -227,7 +229,7 @@ pub(crate) fn contenders(settings: &[Vec<&Variant<'_>>], named: &[String]) -> Ve
         };
         Some((
             key,
-            Goal::of(key)?,
+            goal_of(key)?,
             (0..settings[0].len()).filter(has_it).collect_vec(),
         ))
     }));

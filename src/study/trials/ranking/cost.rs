@@ -1,21 +1,21 @@
 //! The resources that a setting needs, and when it is cheaper than another.
 
 use super::UNNOTICED;
-use crate::trials::consequences::Reading;
+use crate::consequences::Reading;
 use itertools::Itertools;
 use model::Model;
 use stats::Summary;
 use std::collections::BTreeMap;
 
 /// The keys of a model of which less is cheaper.
-pub(crate) const RESOURCES: [&str; 4] = ["instances", "workers", "cores", "nodes"];
+pub const RESOURCES: [&str; 4] = ["instances", "workers", "cores", "nodes"];
 
 /// The mean instances of an autoscaler vary by chance, so a smaller difference counts as none.
 const INSTANCES_BY_CHANCE: f64 = 0.5;
 
 /// The [`RESOURCES`] of a setting, by their paths.
 #[derive(Clone, Default)]
-pub(crate) struct Cost(BTreeMap<String, Resource>);
+pub struct Cost(BTreeMap<String, Resource>);
 
 #[derive(Clone, Default)]
 struct Resource {

@@ -8,16 +8,14 @@ mod cost;
 mod criterion;
 mod score;
 mod terms;
-#[cfg(test)]
-mod tests;
 
-pub use crate::record::ranking::{
+pub use contender::{Contender, contenders};
+pub use cost::RESOURCES;
+pub use criterion::{UNNOTICED, goal_of};
+pub use record::ranking::{
     Criterion, Evidence, Goal, Lead, Placing, RankInput, Rationale, TradeOff,
 };
-pub(crate) use contender::{Contender, contenders};
-pub(crate) use cost::RESOURCES;
-pub(crate) use criterion::UNNOTICED;
-pub(crate) use score::Score;
+pub use score::Score;
 
 use cost::Cost;
 
@@ -29,23 +27,23 @@ const TRADE_OFF_SIGNIFICANCE: f64 = 0.05;
 /// Among tied settings, a search prefers the smallest change whose shortfall is at most this multiple of the best one.
 const SIMILAR_SHORTFALL_FACTOR: f64 = 1.2;
 /// A setting is tested against so many of the rank before it, and so many trade-offs are kept. A sweep may have thousands.
-pub(crate) const MAX_RIVALS: usize = 32;
+pub const MAX_RIVALS: usize = 32;
 
 /// Settings by their positions among the contenders.
-pub(crate) struct Ranks {
+pub struct Ranks {
     /// The settings of each rank, the best first.
-    pub(crate) groups: Vec<Vec<usize>>,
-    pub(crate) decision: Rationale<usize>,
+    pub groups: Vec<Vec<usize>>,
+    pub decision: Rationale<usize>,
 }
 
 impl Ranks {
     /// Ranks one setting or more, which have the same goals and conditions.
-    pub(crate) fn of(all: &[Contender]) -> Self {
+    pub fn of(all: &[Contender]) -> Self {
         Self::explained(all, groups(all))
     }
 
     /// The same ranks for a search. Within one, it prefers the smallest change among those that are about as close to the SLOs.
-    pub(crate) fn nearest_first(all: &[Contender]) -> Self {
+    pub fn nearest_first(all: &[Contender]) -> Self {
         let mut groups = groups(all);
         for group in &mut groups {
             let first = &all[group[0]];
@@ -94,7 +92,7 @@ impl Ranks {
     }
 
     /// Each setting after its rank.
-    pub(crate) fn numbered(&self) -> impl Iterator<Item = (u32, usize)> {
+    pub fn numbered(&self) -> impl Iterator<Item = (u32, usize)> {
         let all = self.decision.standings.iter();
         all.map(|own| (own.rank, own.setting))
     }

@@ -1,8 +1,8 @@
 //! How one setting does in one criterion, in each replication.
 
 use super::{CRITERION_SIGNIFICANCE, Criterion, Goal, RankInput};
-use crate::record::Estimate;
-use crate::trials::difference::{Difference, paired};
+use crate::difference::{Difference, paired};
+use record::Estimate;
 use stats::{Paired, Summary};
 
 /// Sums of the same prices in another order differ in their last bits. This share is far above that, and far below any real price.
@@ -10,7 +10,7 @@ const RELATIVE_ROUNDING_ERROR: f64 = 1e-9;
 
 /// The loss in some terms, each of which is a metric under a condition. Less is better.
 #[derive(Clone, Debug)]
-pub(crate) struct Score {
+pub struct Score {
     pub(super) criterion: Criterion,
     /// In the order of their conditions.
     pub(super) terms: Vec<Term>,
@@ -18,7 +18,7 @@ pub(crate) struct Score {
     sums: Vec<Option<f64>>,
     total: f64,
     /// Whether it follows from the setting alone, so that any difference counts.
-    pub(crate) is_exact: bool,
+    pub is_exact: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -40,7 +40,7 @@ impl Score {
     }
 
     /// The score of a goal that has these values, by condition and then by replication.
-    pub(crate) fn of_goal(
+    pub fn of_goal(
         goal: &Goal,
         values: impl IntoIterator<Item = (usize, Vec<Option<f64>>)>,
     ) -> Self {
@@ -88,7 +88,7 @@ impl Score {
     }
 
     /// The sum of the terms' mean losses; infinite if one is not known.
-    pub(crate) fn total(&self) -> f64 {
+    pub fn total(&self) -> f64 {
         self.total
     }
 
@@ -106,7 +106,7 @@ impl Score {
     }
 
     /// The losses of `other` and its own.
-    pub(crate) fn after(&self, other: &Self) -> Paired {
+    pub fn after(&self, other: &Self) -> Paired {
         let Some(divisor) = self.divisor(other) else {
             return Paired::new();
         };
@@ -120,7 +120,7 @@ impl Score {
         if self.is_exact && other.is_exact {
             return RELATIVE_ROUNDING_ERROR * smaller;
         }
-        self.criterion.tolerance(smaller)
+        super::criterion::tolerance(&self.criterion, smaller)
     }
 
     /// Whether its mean is better than that of another, by enough to matter.
@@ -165,7 +165,7 @@ impl Score {
     }
 
     /// How it does against another.
-    pub(crate) fn against(&self, other: &Self) -> Difference {
+    pub fn against(&self, other: &Self) -> Difference {
         match (self.total.is_infinite(), other.total.is_infinite()) {
             (false, true) => Difference::Better(Estimate::default()),
             (true, false) => Difference::Worse(Estimate::default()),

@@ -2,10 +2,10 @@
 
 use super::score::{Term, mean};
 use super::{Criterion, RankInput};
-use crate::measure::figures::times::Statistic;
-use crate::measure::key::{Figure, Kind, MetricKey};
-use crate::measure::objectives::{ObjectiveVerdict, Verdict};
-use crate::trials::consequences::Reading;
+use crate::consequences::Reading;
+use measure::figures::times::Statistic;
+use measure::key::{Figure, Kind, MetricKey};
+use measure::objectives::{ObjectiveVerdict, Verdict};
 
 /// The replications of a setting under one condition.
 pub(super) struct Cell<'a> {

@@ -1,15 +1,15 @@
 //! What is kept of the replications of a run that have ended. It does not grow with their number.
 
-use crate::measure::figures::call::Call;
-use crate::measure::metrics::Metrics;
-use crate::measure::observed::Observed;
-use crate::measure::totals::Totals;
-use crate::measure::wanted::Wanted;
-use crate::record::Violation;
-use crate::record::replication::chain;
-use crate::trials::simulator::{Simulated, Simulator};
+use crate::simulator::{Simulated, Simulator};
 use clock::Instant;
 use cluster::EndReason;
+use measure::figures::call::Call;
+use measure::metrics::Metrics;
+use measure::observed::Observed;
+use measure::totals::Totals;
+use measure::wanted::Wanted;
+use record::Violation;
+use record::replication::chain;
 
 pub(super) struct EndedRuns {
     pub(super) count: u32,
@@ -110,7 +110,7 @@ impl EndedRuns {
 }
 
 /// A simulated time for messages: `16 days`, `283 s`.
-pub(super) fn shown_time(s: f64) -> String {
+pub fn shown_time(s: f64) -> String {
     let (time, unit) = match s {
         s if s >= 2.0 * 86_400.0 => (s / 86_400.0, "days"),
         s if s >= 7200.0 => (s / 3600.0, "h"),

@@ -3,36 +3,36 @@
 //! Every replication is a world of its own; threads only share sums of whole numbers. Floating-point figures
 //! are computed in the order of the replications as they end.
 
-mod ended;
+pub mod ended;
 
-use crate::StudyError;
-use crate::diagnosis::settings::written::written_limits;
-use crate::measure::causes::profile::{PooledProfiles, needs_profile};
-use crate::measure::combine::Combined;
-use crate::measure::exhausted::Exhaustion;
-use crate::measure::figures::kind;
-use crate::measure::key::MetricKey;
-use crate::measure::metrics::{Metric, Metrics};
-use crate::measure::objectives;
-use crate::measure::observed::{Observed, Pooled};
-use crate::measure::sample::Sample;
-use crate::measure::schedule::Schedule;
-use crate::measure::topology::topology;
-use crate::measure::totals::Totals;
-use crate::measure::wanted::Wanted;
-use crate::measure::within_run::{warnings as too_short, within_run};
-use crate::record::replication::fingerprint;
-use crate::record::{Clues, MetricRecord, RunRecord, Verdict};
-use crate::trials::effort::Effort;
-use crate::trials::evaluate::{batch_size, evaluate};
-use crate::trials::pilot::warmup;
-use crate::trials::progress::Progress;
-use crate::trials::quantity::significant;
-use crate::trials::simulator::{Simulated, Simulator};
+use crate::effort::Effort;
+use crate::evaluate::{batch_size, evaluate};
+use crate::pilot::warmup;
+use crate::progress::Progress;
+use crate::quantity::significant;
+use crate::simulator::{Simulated, Simulator};
 use clock::Instant;
 use cluster::{EndReason, Limits};
+use diagnosis::settings::written::written_limits;
 use ended::EndedRuns;
+use measure::causes::profile::{PooledProfiles, needs_profile};
+use measure::combine::Combined;
+use measure::exhausted::Exhaustion;
+use measure::figures::kind;
+use measure::key::MetricKey;
+use measure::metrics::{Metric, Metrics};
+use measure::objectives;
+use measure::observed::{Observed, Pooled};
+use measure::sample::Sample;
+use measure::schedule::Schedule;
+use measure::topology::topology;
+use measure::totals::Totals;
+use measure::wanted::Wanted;
+use measure::within_run::{warnings as too_short, within_run};
 use model::Model;
+use record::error::StudyError;
+use record::replication::fingerprint;
+use record::{Clues, MetricRecord, RunRecord, Verdict};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::sync::Mutex;
@@ -51,14 +51,14 @@ pub struct Options {
 
 impl Options {
     /// The defaults, with this seed in the place of that of the model.
-    pub(crate) fn seeded(seed: Option<u64>) -> Self {
+    pub fn seeded(seed: Option<u64>) -> Self {
         Self {
             seed,
             ..Self::default()
         }
     }
 
-    pub(crate) fn seed_for(&self, model: &Model) -> u64 {
+    pub fn seed_for(&self, model: &Model) -> u64 {
         self.seed.unwrap_or(model.run.seed)
     }
 }
@@ -92,7 +92,7 @@ pub fn replications_for_intervals(record: &RunRecord) -> Option<u32> {
 }
 
 /// As [`run`]; unless the profile `is_complete`, it leaves out what the fastest event loop can simulate.
-pub(crate) fn run_with_profile(
+pub fn run_with_profile(
     model: &Model,
     options: &Options,
     progress: &Progress,
@@ -317,6 +317,3 @@ fn low_throughputs(record: &RunRecord) -> Vec<String> {
     });
     warnings.collect()
 }
-
-#[cfg(test)]
-mod tests;

@@ -1,13 +1,13 @@
 //! Up to which load a system holds, by the size of its triggers.
 
 use super::{StressTest, of_slos};
-use crate::StudyError;
-use crate::diagnosis::content::fix_table::{Border, Stress};
-use crate::trials::baseline::Cascade;
-use crate::trials::effort::Effort;
-use crate::trials::outcome::Outcome;
-use crate::trials::threshold::{Scale, Steps, Threshold, side};
+use crate::baseline::Cascade;
+use crate::effort::Effort;
+use crate::outcome::Outcome;
+use crate::threshold::{Scale, Steps, Threshold, side};
+use diagnosis::content::fix_table::{Border, Stress};
 use model::Set;
+use record::error::StudyError;
 
 const SIZES: [f64; 5] = [0.25, 0.5, 1.0, 1.5, 2.0];
 const LOADS: Steps = Steps {
@@ -22,11 +22,7 @@ const PRECISION: Scale = Scale::Load(0.1);
 
 impl StressTest<'_> {
     /// Bisects the load today and with a fix. `None` if no trigger has a size.
-    pub(crate) fn border(
-        &self,
-        fix: &[Set],
-        is_of_recovery: bool,
-    ) -> Result<Option<Border>, StudyError> {
+    pub fn border(&self, fix: &[Set], is_of_recovery: bool) -> Result<Option<Border>, StudyError> {
         if self
             .today
             .cells

@@ -1,23 +1,23 @@
 //! The work that a setting loses, in which each workload and queue counts alike.
 
 use super::Row;
-use crate::measure::figures::queue::delay_slos;
-use crate::measure::key::{Figure, Kind};
-use crate::trials::baseline::TOLERANCE;
-use crate::trials::ranking::{Contender, UNNOTICED};
-use crate::trials::regression::{Rules, Worse, regressions};
-use crate::trials::variant::Variant;
+use crate::baseline::TOLERANCE;
+use crate::ranking::{Contender, UNNOTICED};
+use crate::regression::{Rules, Worse, regressions};
+use crate::variant::Variant;
 use itertools::Itertools;
+use measure::figures::queue::delay_slos;
+use measure::key::{Figure, Kind};
 use stats::Summary;
 use std::iter::zip;
 
 /// By replication: the share of the work that is not done in time.
-pub(crate) fn lost_work(runs: &Variant<'_>) -> Vec<Option<f64>> {
+pub fn lost_work(runs: &Variant<'_>) -> Vec<Option<f64>> {
     shares(runs, [Figure::LostWork; 2], &[])
 }
 
 /// What a search makes small. Work that is not done at all counts twice, since late is better than never.
-pub(crate) fn loss(runs: &Variant<'_>) -> f64 {
+pub fn loss(runs: &Variant<'_>) -> f64 {
     let mean = |shares: Vec<Option<f64>>| Summary::from_iter(shares.into_iter().flatten()).mean();
     let figures = [[Figure::LostWork; 2], [Figure::Availability, Figure::Lost]];
     let (model, slo) = (&runs.model, &runs.model.slo);
@@ -74,7 +74,7 @@ pub(super) fn greater_shortfall(today: &Row<'_>, changed: &Row<'_>) -> Option<St
 }
 
 /// The lost messages or the wrong orders that a change adds, unless an SLO says how many are allowed.
-pub(crate) fn lasting_harm(today: &Variant<'_>, changed: &Variant<'_>) -> Option<String> {
+pub fn lasting_harm(today: &Variant<'_>, changed: &Variant<'_>) -> Option<String> {
     let (model, allowed) = (&changed.model, &changed.model.slo);
     let mut all = regressions(today, changed, Rules::AS_WRITTEN).into_iter();
     let lasting = all.find(|worse| match worse.kind {

@@ -4,27 +4,27 @@
 //! are finalists, which `search::cure::Fixer` ranks.
 
 mod border;
-pub(crate) mod harder;
+pub mod harder;
 mod losses;
 
-pub(crate) use harder::slower;
-pub(crate) use losses::{lasting_harm, loss, lost_work};
+pub use harder::slower;
+pub use losses::{lasting_harm, loss, lost_work};
 
-use crate::StudyError;
-use crate::diagnosis::content::fix_table::{Stress, StressResult};
-use crate::measure::metrics::Unit;
-use crate::measure::objectives::Judgement;
-use crate::measure::wanted::Wanted;
-use crate::record::Estimate;
-use crate::trials::baseline::TOLERANCE;
-use crate::trials::bench::Bench;
-use crate::trials::conditions::Conditions;
-use crate::trials::effort::Effort;
-use crate::trials::outcome::Outcome;
-use crate::trials::regression::{Regression, Rules, Worse, regressions};
-use crate::trials::times::Times;
-use crate::trials::variant::Variant;
+use crate::baseline::TOLERANCE;
+use crate::bench::Bench;
+use crate::conditions::Conditions;
+use crate::effort::Effort;
+use crate::outcome::Outcome;
+use crate::regression::{Regression, Rules, Worse, regressions};
+use crate::times::Times;
+use crate::variant::Variant;
+use diagnosis::content::fix_table::{Stress, StressResult};
+use measure::metrics::Unit;
+use measure::objectives::Judgement;
+use measure::wanted::Wanted;
 use model::{Loaded, Set, has_disturbances, without_faults};
+use record::Estimate;
+use record::error::StudyError;
 use std::cell::OnceCell;
 
 const HARDER: [Stress; 2] = [Stress::HarderTriggers, Stress::MoreLoad];
@@ -32,33 +32,33 @@ const HARDER: [Stress; 2] = [Stress::HarderTriggers, Stress::MoreLoad];
 const IDLE_LOAD: f64 = 0.1;
 
 /// The conditions of the test for one model, and today's results under them.
-pub(crate) struct StressTest<'a> {
-    pub(crate) bench: Bench<'a>,
-    pub(crate) loaded: Loaded,
+pub struct StressTest<'a> {
+    pub bench: Bench<'a>,
+    pub loaded: Loaded,
     effort: Effort,
     /// A condition is left out if the model has nothing to scale for it, or its run explodes.
-    pub(crate) today: Row<'a>,
+    pub today: Row<'a>,
     without_faults: OnceCell<Option<Variant<'a>>>,
 }
 
 /// A setting under each condition, beginning with the incident as it is written.
 #[derive(Default)]
-pub(crate) struct Row<'a> {
+pub struct Row<'a> {
     /// They end before the first condition under which it cannot be run.
-    pub(crate) cells: Vec<(Stress, Outcome<'a>)>,
+    pub cells: Vec<(Stress, Outcome<'a>)>,
     /// Why it is no fix.
-    pub(crate) objection: Option<String>,
+    pub objection: Option<String>,
     /// What it makes worse without any fault, within the SLOs.
-    pub(crate) daily_price: Option<String>,
+    pub daily_price: Option<String>,
 }
 
 /// The reason of a change whose runs cannot be finished.
-pub(crate) const EXPLODES: &str = "the runs have far more events than today's";
+pub const EXPLODES: &str = "the runs have far more events than today's";
 
 impl<'a> StressTest<'a> {
     /// The test of the model of a bench; `None` if that is not valid. The `conditions` have a load or a loss. A scenario belongs
     /// into the bench, where it can be scaled.
-    pub(crate) fn under(
+    pub fn under(
         bench: &Bench<'a>,
         conditions: &Conditions,
         effort: Effort,
@@ -74,7 +74,7 @@ impl<'a> StressTest<'a> {
     }
 
     /// The same for a model that has been run as it is written.
-    pub(crate) fn beside(
+    pub fn beside(
         bench: Bench<'a>,
         loaded: Loaded,
         mut as_written: Outcome<'a>,
@@ -100,7 +100,7 @@ impl<'a> StressTest<'a> {
     }
 
     /// A warning for each condition that the model has, but that could not be run.
-    pub(crate) fn left_out(&self) -> impl Iterator<Item = String> {
+    pub fn left_out(&self) -> impl Iterator<Item = String> {
         let missing = HARDER
             .into_iter()
             .filter(|stress| self.today.cells.iter().all(|(own, _)| own != stress));
@@ -108,7 +108,7 @@ impl<'a> StressTest<'a> {
     }
 
     /// Tests a change, which may have been run `as_written` already.
-    pub(crate) fn row(
+    pub fn row(
         &self,
         sets: &[Set],
         mut as_written: Option<Outcome<'a>>,
@@ -140,7 +140,7 @@ impl<'a> StressTest<'a> {
     }
 
     /// Gives these rows at least so many runs under each condition.
-    pub(crate) fn extend<'r>(
+    pub fn extend<'r>(
         &self,
         rows: impl Iterator<Item = &'r mut Row<'a>>,
         runs: u32,
@@ -191,16 +191,16 @@ impl<'a> StressTest<'a> {
     }
 
     /// The cells of a row. All have the lost work of the same runs, although a verdict may have needed more.
-    pub(crate) fn results(&self, row: &Row<'_>) -> Vec<StressResult> {
+    pub fn results(&self, row: &Row<'_>) -> Vec<StressResult> {
         row.results(self.replications())
     }
 
-    pub(crate) fn replications(&self) -> u32 {
+    pub fn replications(&self) -> u32 {
         self.effort.least.min
     }
 
     /// What the faults still cost an almost idle system with a fix. Empty if that is more than under the `full` load.
-    pub(crate) fn fault_alone(
+    pub fn fault_alone(
         &self,
         fix: &[Set],
         full: &[StressResult],
@@ -261,11 +261,11 @@ impl<'a> StressTest<'a> {
 }
 
 impl<'a> Row<'a> {
-    pub(crate) fn as_written(&self) -> &Outcome<'a> {
+    pub fn as_written(&self) -> &Outcome<'a> {
         &self.cells[0].1
     }
 
-    pub(crate) fn outcomes(&self) -> impl Iterator<Item = &Outcome<'a>> {
+    pub fn outcomes(&self) -> impl Iterator<Item = &Outcome<'a>> {
         self.cells.iter().map(|(_, outcome)| outcome)
     }
 
@@ -291,7 +291,7 @@ impl<'a> Row<'a> {
     }
 
     /// The first harder condition under which it does not keep a promise.
-    pub(crate) fn fails_if(&self, keeps: impl Fn(&Outcome<'_>) -> bool) -> Option<&'static str> {
+    pub fn fails_if(&self, keeps: impl Fn(&Outcome<'_>) -> bool) -> Option<&'static str> {
         self.cells[1..]
             .iter()
             .find(|(_, outcome)| !keeps(outcome))
@@ -300,7 +300,7 @@ impl<'a> Row<'a> {
 }
 
 /// `None` if the model of a bench has nothing to scale for it.
-pub(crate) fn conditions(bench: &Bench<'_>, stress: Stress) -> Option<Conditions> {
+pub fn conditions(bench: &Bench<'_>, stress: Stress) -> Option<Conditions> {
     harder::scaled(
         bench,
         (&bench.loaded(&[])?, &Conditions::default()),
@@ -309,7 +309,7 @@ pub(crate) fn conditions(bench: &Bench<'_>, stress: Stress) -> Option<Conditions
 }
 
 /// The judgement by what `compare` judges, too. Only in a model without SLOs does the aim of a search stand in for them.
-pub(crate) fn of_slos(Outcome { judgement, .. }: &Outcome<'_>) -> Judgement {
+pub fn of_slos(Outcome { judgement, .. }: &Outcome<'_>) -> Judgement {
     let has_slos = judgement.each.iter().any(|judged| !judged.is_implied);
     judgement.only(|judged| {
         !judged.is_idle() && (!judged.is_limit() || !has_slos && judged.one.objective.is_least())

@@ -5,22 +5,20 @@
 
 pub(crate) mod follow;
 mod path;
-mod pick;
+pub mod pick;
 pub mod record;
-#[cfg(test)]
-mod tests;
 mod tree;
 
-use crate::StudyError;
-use crate::measure::fates::steps_after;
-use crate::trials::load::find_workload;
-use crate::trials::pilot::warmup;
-use crate::trials::progress::{Progress, Ticker};
-use crate::trials::run::Options;
-use crate::trials::trial::Trial;
+use crate::load::find_workload;
+use crate::pilot::warmup;
+use crate::progress::{Progress, Ticker};
+use crate::run::Options;
+use crate::trial::Trial;
+use ::record::error::StudyError;
 use clock::{Duration, Instant};
 use cluster::{Counters, EdgeId, EndReason, Ended, Observer, SpanFact, Tick};
 use follow::Tracer;
+use measure::fates::steps_after;
 use model::Model;
 use pick::{Picker, Request};
 use policy::Outcome;

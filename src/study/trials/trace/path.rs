@@ -6,7 +6,7 @@
 //! distributed programs", ICDCS 1988), found backwards. The shares add up to the latency.
 
 use super::record::{Span, SpanKind, Spent};
-use crate::record::edge;
+use record::edge;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 

@@ -10,17 +10,17 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// A request of a workload, by the workload's index and its random key.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(super) struct Request {
-    pub(super) started: Instant,
-    pub(super) workload: u32,
+pub struct Request {
+    pub started: Instant,
+    pub workload: u32,
     /// How many requests have ended before it. Of two that began together, this makes one the earlier.
-    pub(super) place: u64,
-    pub(super) key: u64,
+    pub place: u64,
+    pub key: u64,
 }
 
 /// Gets every request that has ended, and keeps a few.
 #[derive(Debug)]
-pub(super) struct Picker {
+pub struct Picker {
     slowest: usize,
     failed: usize,
     slow: BTreeSet<(Duration, Reverse<Request>)>,
@@ -29,11 +29,11 @@ pub(super) struct Picker {
     /// By number of the outcome.
     failures: BTreeMap<u8, EvenSample>,
     /// The number of each outcome, by workload.
-    pub(super) counts: BTreeMap<u32, Ended>,
+    pub counts: BTreeMap<u32, Ended>,
 }
 
 impl Picker {
-    pub(super) fn new(slowest: u32, failed: u32) -> Self {
+    pub fn new(slowest: u32, failed: u32) -> Self {
         Self {
             slowest: slowest as usize,
             failed: failed as usize,
@@ -44,7 +44,7 @@ impl Picker {
         }
     }
 
-    pub(super) fn ended(&mut self, now: Instant, request: Request, outcome: Outcome) {
+    pub fn ended(&mut self, now: Instant, request: Request, outcome: Outcome) {
         let ended = self.counts.entry(request.workload).or_default();
         if outcome.is_success() {
             ended.succeeded += 1;
@@ -70,7 +70,7 @@ impl Picker {
     /// The slowest first; then failed ones in the order in which they began. The kinds of failure take turns,
     /// the most frequent first, until there are enough; each kind is sampled evenly over its failures, in the
     /// order in which they ended.
-    pub(super) fn chosen(&self) -> Vec<(Request, Chosen)> {
+    pub fn chosen(&self) -> Vec<(Request, Chosen)> {
         let slow = self.slow.iter().rev();
         let slow = slow.map(|(_, Reverse(request))| (*request, Chosen::Slowest));
         let mut kinds: Vec<&EvenSample> = self.failures.values().collect();
@@ -125,79 +125,5 @@ impl EvenSample {
     fn take(&self, share: usize) -> impl Iterator<Item = Request> + '_ {
         let kept = self.kept.len();
         (0..share).map(move |i| self.kept[(2 * i + 1) * kept / (2 * share)])
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use proptest::prelude::*;
-
-    fn request(number: u64) -> Request {
-        Request {
-            started: Instant::from_nanos(number * 10),
-            workload: 0,
-            place: number,
-            key: number,
-        }
-    }
-
-    /// One request every 10 ns, with the given latencies and outcomes.
-    fn picked(pick: &mut Picker, ends: &[(u64, Outcome)]) -> Vec<(u64, Chosen)> {
-        for (number, &(latency, outcome)) in ends.iter().enumerate() {
-            let request = request(number as u64);
-            let end = request.started + Duration::from_nanos(latency);
-            pick.ended(end, request, outcome);
-        }
-        let chosen = pick.chosen().into_iter();
-        chosen.map(|(r, chosen)| (r.key, chosen)).collect()
-    }
-
-    #[test]
-    fn the_slowest_come_first_and_of_equals_the_earlier() {
-        let latencies = [5, 9, 7, 9, 1].map(|l| (l, Outcome::Success));
-        let found = picked(&mut Picker::new(3, 3), &latencies);
-        let slow = |n| (n, Chosen::Slowest);
-        assert_eq!(found, [slow(1), slow(3), slow(2)]);
-    }
-
-    #[test]
-    fn a_rare_kind_of_failure_is_not_lost_among_many() {
-        let mut ends = vec![(1, Outcome::Timeout); 10_000];
-        ends[777] = (1, Outcome::Error);
-        let mut pick = Picker::new(2, 4);
-        let found = picked(&mut pick, &ends);
-        assert_eq!(found.len(), 4);
-        assert!(found.contains(&(777, Chosen::Failed)));
-        assert_eq!(pick.counts[&0].failed["timeout"], 9999);
-    }
-
-    #[test]
-    fn no_failure_is_picked_unless_requested() {
-        assert_eq!(
-            picked(
-                &mut Picker::new(0, 0),
-                &[(1, Outcome::Error), (1, Outcome::Success)]
-            ),
-            []
-        );
-    }
-
-    proptest! {
-        #[test]
-        fn failures_are_taken_from_the_whole_run(n in 1..3000_u64, most in 1..20_u32) {
-            let ends = vec![(3, Outcome::Error); n as usize];
-            let found = picked(&mut Picker::new(0, most), &ends);
-            prop_assert_eq!(found.len() as u64, n.min(most.into()));
-            let numbers: Vec<u64> = found.iter().map(|(number, _)| *number).collect();
-            prop_assert!(numbers.is_sorted_by(|a, b| a < b));
-            // There is one in every stretch of twice the even share.
-            let stretch = 2 * n / numbers.len() as u64 + 1;
-            let ends = numbers.iter().copied().chain([n]);
-            let starts = [0].into_iter().chain(numbers.iter().copied());
-            for (from, to) in starts.zip(ends) {
-                prop_assert!(to - from <= stretch, "{:?}", numbers);
-            }
-        }
     }
 }

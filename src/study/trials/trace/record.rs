@@ -1,6 +1,6 @@
 //! Traces of single requests: trees of spans, in whole nanoseconds of simulated time.
 
-use crate::record::keywords::keywords;
+use record::keywords;
 use schemars::JsonSchema;
 use serde::Serialize;
 use std::collections::BTreeMap;

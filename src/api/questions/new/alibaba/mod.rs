@@ -69,7 +69,7 @@ const NEW_STORE: u32 = 20;
 
 /// What a service is.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(super) enum Kind {
+pub enum Kind {
     /// Without state of its own.
     Service,
     Cache,
@@ -78,31 +78,31 @@ pub(super) enum Kind {
 
 /// A service of the graph.
 #[derive(Debug)]
-pub(super) struct Node {
-    pub(super) kind: Kind,
+pub struct Node {
+    pub kind: Kind,
     /// Calls between the user and this service; 0 for caches and databases, which are called at any depth.
     pub(super) depth: usize,
     /// The number of the request for which it was added.
     pub(super) request: usize,
     /// What it calls for each request: how many times, and the number of the service.
-    pub(super) calls: Vec<(u32, usize)>,
+    pub calls: Vec<(u32, usize)>,
     /// Requests a second.
-    pub(super) rate: f64,
+    pub rate: f64,
 }
 
 /// Services and the calls between them.
 #[derive(Debug)]
-pub(super) struct Graph {
-    pub(super) nodes: Vec<Node>,
+pub struct Graph {
+    pub nodes: Vec<Node>,
     /// The kinds of requests that users send, most frequent first: the service that each begins at.
-    pub(super) requests: Vec<usize>,
+    pub requests: Vec<usize>,
     /// Their shares of all requests.
     pub(super) shares: Vec<f64>,
 }
 
 impl Graph {
     /// A graph of this many services, for this many requests a second.
-    pub(super) fn new(services: usize, rate: f64, seed: u64) -> Self {
+    pub fn new(services: usize, rate: f64, seed: u64) -> Self {
         let mut growing = Growing {
             most: services,
             nodes: Vec::with_capacity(services),
@@ -140,7 +140,7 @@ impl Graph {
     }
 
     /// For each kind of request: a sum over all of its calls.
-    pub(super) fn sums(&self, of: impl Fn(&Node) -> f64) -> Vec<f64> {
+    pub fn sums(&self, of: impl Fn(&Node) -> f64) -> Vec<f64> {
         let mut sums = vec![0.0; self.nodes.len()];
         let mut order: Vec<usize> = (0..self.nodes.len()).collect();
         order.sort_by_key(|&node| {
@@ -269,6 +269,3 @@ impl Growing {
         range.sample(&mut self.random) as usize
     }
 }
-
-#[cfg(test)]
-mod tests;

@@ -1,8 +1,8 @@
 //! What the name of a key says about a setting that no reader knows.
 
 use super::harmless;
-use crate::notation::Words;
-use crate::notation::units::letters;
+use system::notation::Words;
+use system::notation::units::letters;
 
 /// Parts of the names of timeouts, retries, circuit breakers and limits.
 const FAILURE_HANDLING: Words = Words(

@@ -3,15 +3,14 @@
 
 pub(crate) mod harmless;
 mod keys;
-#[cfg(test)]
-mod tests;
 
 pub(crate) use keys::{failure_handling_in, is_failure_handling, is_of_container};
 
 use super::tree::{Node, Value};
-use crate::notation::Words;
-use crate::system::{System, Weight};
+use crate::document::Notes;
 use keys::{is_descriptive, shown};
+use system::notation::Words;
+use system::{System, Weight};
 
 /// The most keys by which a section with a single setting is named.
 const MAX_PATH: usize = 4;

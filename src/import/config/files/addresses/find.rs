@@ -1,6 +1,6 @@
 //! Finds hosts in a text, and tells which of them cannot be a part of a password.
 
-use crate::notation::Words;
+use system::notation::Words;
 
 /// A host, with its port if it has one.
 #[derive(Clone, Copy, PartialEq, Debug)]

@@ -3,11 +3,11 @@
 mod find;
 
 use super::Files;
-use crate::config::document::Node;
-use crate::notation::Words;
-use crate::system::System;
+use crate::document::Node;
 pub(crate) use find::Address;
 use find::{SECRETS, find};
+use system::System;
+use system::notation::Words;
 
 impl Files {
     /// Reads the number of users of a load generator, and the service that they call, from its variables.
@@ -162,13 +162,13 @@ pub(crate) fn is_other_machine(host: &str) -> bool {
 
 /// The hosts in a setting that are no part of a secret, with their ports if there are any, and whether a URL or a
 /// connection string marks them as hosts.
-pub(crate) fn addresses(value: &str) -> Vec<(&str, bool)> {
+pub fn addresses(value: &str) -> Vec<(&str, bool)> {
     let found = value.lines().flat_map(find).filter(|one| one.is_safe);
     found.map(|one| (one.text, one.is_marked)).collect()
 }
 
 /// A connection string with its port behind the host: `Host=db:5432;Port=5432` for `Host=db;Port=5432`.
-pub(crate) fn with_port(value: &str) -> String {
+pub fn with_port(value: &str) -> String {
     let lower = value.to_ascii_lowercase();
     let end = |rest: &str| {
         let end = |c: char| !c.is_ascii_alphanumeric() && !matches!(c, '.' | '-' | '_');
@@ -187,34 +187,4 @@ pub(crate) fn with_port(value: &str) -> String {
         }
     }
     value.to_owned()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn ports_of_connection_strings_are_behind_their_hosts() {
-        let joined = with_port("Server=db;Port=5433;Database=x");
-        assert_eq!(joined, "Server=db:5433;Port=5433;Database=x");
-        assert_eq!(
-            with_port("host=0.0.0.0 port=6432"),
-            "host=0.0.0.0:6432 port=6432"
-        );
-        for other in ["Server=db", "http://db:80", "Server=db:1;Port=2"] {
-            assert_eq!(with_port(other), other);
-        }
-    }
-
-    #[test]
-    fn settings_name_hosts_in_many_ways() {
-        assert_eq!(
-            addresses("http://user:pw@identity:8081/login?x=1"),
-            [("identity:8081", true)]
-        );
-        let postgres = addresses("Host=db:5432;Database=rinha;Max Auto Prepare=10");
-        assert!(postgres.contains(&("db:5432", true)), "{postgres:?}");
-        assert_eq!(addresses("a:1,b:2"), [("a:1", false), ("b:2", false)]);
-        assert_eq!(addresses("{not} an&address"), []);
-    }
 }

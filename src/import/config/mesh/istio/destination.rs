@@ -2,16 +2,18 @@
 
 use super::by_default;
 use super::locality::{self, Locality};
-use crate::config::document::Node;
-use crate::config::envoy::ejection::Consecutive;
-use crate::config::envoy::policy::{self, Limits, Protocol, Thresholds};
-use crate::config::envoy::time;
-use crate::config::kubernetes;
-use crate::config::mesh::cluster::{Cluster, namespace};
-use crate::config::proxies::routes::Labels;
-use crate::notation::{Balancer, FlowMap, MAX_COUNT};
-use crate::system::{Origin, System};
+use crate::document::Node;
+use crate::document::Notes;
+use crate::document::Sites;
+use crate::envoy::ejection::Consecutive;
+use crate::envoy::policy::{self, Limits, Protocol, Thresholds};
+use crate::envoy::time;
+use crate::kubernetes;
+use crate::mesh::cluster::{Cluster, namespace};
+use crate::proxies::routes::Labels;
 use std::collections::BTreeMap;
+use system::notation::{Balancer, FlowMap, MAX_COUNT};
+use system::{Origin, System};
 
 /// What an export may add to a rule.
 pub(super) fn add_sites(service: &str, rule: &Node, system: &mut System) {

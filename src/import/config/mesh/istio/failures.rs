@@ -1,12 +1,14 @@
 //! The retries of a VirtualService's route, and the faults that it injects.
 
 use super::by_default;
-use crate::config::document::Node;
-use crate::config::envoy::policy::{self, Conditions, Policy, Retry};
-use crate::config::envoy::time;
-use crate::config::proxies::routes::{Route, Target};
-use crate::notation;
-use crate::system::{Sourced, System};
+use crate::document::Node;
+use crate::document::Notes;
+use crate::envoy::policy::{self, Conditions, Policy, Retry};
+use crate::envoy::time;
+use crate::illegal::note_illegal;
+use crate::proxies::routes::{Route, Target};
+use system::notation;
+use system::{Sourced, System};
 
 /// The policy for a route's `retries`.
 pub(super) fn retries(node: &Node, system: &mut System) -> Policy {
@@ -19,7 +21,7 @@ pub(super) fn retries(node: &Node, system: &mut System) -> Policy {
     let Some(count) = node.get("attempts").integer().filter(|count| *count > 0) else {
         let text = "without `attempts` nothing is retried, and Istio refuses `perTryTimeout` and `retryOn`";
         if each.or(named).exists() {
-            system.note_illegal(each.or(named), text);
+            note_illegal(system, each.or(named), text);
         }
         node.dismiss("perTryTimeout retry* backoff");
         return policy;

@@ -2,20 +2,20 @@
 
 type Row = (&'static str, &'static str);
 
-pub(crate) const TIMEOUT: Row = ("timeout", "timeout: {time}");
-pub(crate) const ATTEMPT_TIMEOUT: Row = ("timeout", "retries.perTryTimeout: {time}");
-pub(crate) const ATTEMPTS: Row = ("retry.attempts", "retries.attempts: {}");
-pub(crate) const BACKOFF: Row = (
+pub const TIMEOUT: Row = ("timeout", "timeout: {time}");
+pub const ATTEMPT_TIMEOUT: Row = ("timeout", "retries.perTryTimeout: {time}");
+pub const ATTEMPTS: Row = ("retry.attempts", "retries.attempts: {}");
+pub const BACKOFF: Row = (
     "retry.backoff.exponential.initial",
     "retries.backoff: {time}",
 );
-pub(crate) const MAX_REQUESTS: Row = ("bulkhead.max_concurrent", "http.http2MaxRequests: {}");
+pub const MAX_REQUESTS: Row = ("bulkhead.max_concurrent", "http.http2MaxRequests: {}");
 
 /// What an export may add to a route.
 pub(super) const ROUTE: [Row; 3] = [TIMEOUT, ATTEMPT_TIMEOUT, ATTEMPTS];
 
 /// What it may add to a `connectionPool`.
-pub(crate) const POOL: [Row; 4] = [
+pub const POOL: [Row; 4] = [
     MAX_REQUESTS,
     ("bulkhead.max_concurrent", "tcp.maxConnections: {}"),
     ("bulkhead.queue", "http.http1MaxPendingRequests: {}"),

@@ -1,10 +1,12 @@
 //! Locality load balancing, which a mesh has by default and any `outlierDetection` activates (`applyLocalityLoadBalancer`
 //! in `cluster_traffic_policy.go`, and `loadbalancer.go`).
 
-use crate::config::document::Node;
-use crate::system::System;
-use crate::system::machines::Kind;
+use crate::document::Node;
+use crate::document::Notes;
+use crate::illegal::note_illegal;
 use std::collections::BTreeSet;
+use system::System;
+use system::machines::Kind;
 
 /// Where a DestinationRule turns it off.
 pub(super) const SWITCH: &str = "spec.trafficPolicy.loadBalancer.localityLbSetting.enabled";
@@ -75,7 +77,7 @@ impl Locality {
         } else {
             return Some(detection);
         };
-        system.note_illegal(detection, text);
+        note_illegal(system, detection, text);
         None
     }
 }

@@ -6,26 +6,28 @@
 
 mod destination;
 mod failures;
-pub(crate) mod keys;
+pub mod keys;
 mod locality;
 
 use super::cluster::{Cluster, namespace};
 use super::membership::Membership;
 use super::{BYPASSED, Routes};
-use crate::config::document::unread::note_unread;
-use crate::config::document::{Node, yaml};
-use crate::config::envoy::policy::{Policy, Protocol};
-use crate::config::envoy::time;
-use crate::config::files::Files;
-use crate::config::kubernetes::Objects;
-use crate::config::proxies::routes::{self, Route, Target};
-use crate::notation::names;
-use crate::system::{Origin, Paths, System};
+use crate::document::Notes;
+use crate::document::Sites;
+use crate::document::unread::note_unread;
+use crate::document::{Node, yaml};
+use crate::envoy::policy::{Policy, Protocol};
+use crate::envoy::time;
+use crate::files::Files;
+use crate::kubernetes::Objects;
+use crate::proxies::routes::{self, Route, Target};
 use destination::Destinations;
 use failures::{Fault, retries};
 use locality::Locality;
 use std::cell::RefCell;
 use std::collections::BTreeSet;
+use system::notation::names;
+use system::{Origin, Paths, System};
 
 /// The origin of what no rule sets.
 fn by_default() -> Origin {

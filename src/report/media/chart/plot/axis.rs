@@ -2,7 +2,7 @@
 //! Positions on the page are computed elsewhere.
 
 use super::ValueFormat;
-use crate::media::chart::round::{
+use crate::chart::round::{
     availability_floor, decimals, log_ticks, multiples, round_log_range, round_step,
 };
 use crate::units::{count, milliseconds};
@@ -18,21 +18,21 @@ const CLOCK: [f64; 14] = [
 
 /// An axis.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Axis {
+pub struct Axis {
     /// The name of the quantity, if the chart's title does not say it.
-    pub(crate) name: String,
-    pub(crate) format: ValueFormat,
-    pub(crate) low: f64,
-    pub(crate) high: f64,
-    pub(crate) log: bool,
+    pub name: String,
+    pub format: ValueFormat,
+    pub low: f64,
+    pub high: f64,
+    pub log: bool,
     /// Whether the range stays when curves are hidden.
-    pub(crate) fixed: bool,
+    pub fixed: bool,
     /// Marked values with their own labels; if empty, round values are marked.
-    pub(crate) marks: Vec<(f64, String)>,
+    pub marks: Vec<(f64, String)>,
 }
 
 impl Axis {
-    pub(crate) fn linear(format: ValueFormat, low: f64, high: f64) -> Self {
+    pub fn linear(format: ValueFormat, low: f64, high: f64) -> Self {
         Self {
             name: String::new(),
             format,
@@ -44,26 +44,26 @@ impl Axis {
         }
     }
 
-    pub(crate) fn log(format: ValueFormat, low: f64, high: f64) -> Self {
+    pub fn log(format: ValueFormat, low: f64, high: f64) -> Self {
         Self {
             log: true,
             ..Self::linear(format, low, high.max(low * 1.01))
         }
     }
 
-    pub(crate) fn named(self, name: impl Into<String>) -> Self {
+    pub fn named(self, name: impl Into<String>) -> Self {
         Self {
             name: name.into(),
             ..self
         }
     }
 
-    pub(crate) fn marked(self, marks: Vec<(f64, String)>) -> Self {
+    pub fn marked(self, marks: Vec<(f64, String)>) -> Self {
         Self { marks, ..self }
     }
 
     /// From zero to a round value above the largest.
-    pub(crate) fn from_zero(format: ValueFormat, values: impl Iterator<Item = f64>) -> Self {
+    pub fn from_zero(format: ValueFormat, values: impl Iterator<Item = f64>) -> Self {
         let most = values.filter(|v| v.is_finite()).fold(0.0, f64::max);
         if most <= 0.0 {
             return Self::linear(format, 0.0, 1.0);
@@ -73,7 +73,7 @@ impl Axis {
     }
 
     /// An axis for milliseconds: from 0, or logarithmic if they differ by more than a factor of 30.
-    pub(crate) fn of_latencies(values: impl Iterator<Item = f64>) -> Self {
+    pub fn of_latencies(values: impl Iterator<Item = f64>) -> Self {
         let known = values.filter(|v| v.is_finite() && *v > 0.0);
         let (low, high) = extent(known.map(plottable));
         if high > WIDE * low {
@@ -85,7 +85,7 @@ impl Axis {
     }
 
     /// An axis for shares of success: from a round value below the least up to 100 %.
-    pub(crate) fn of_availability(values: impl Iterator<Item = f64>) -> Self {
+    pub fn of_availability(values: impl Iterator<Item = f64>) -> Self {
         let least = values.filter(|v| v.is_finite()).fold(1.0, f64::min);
         let floor = availability_floor(least);
         let name = if floor > 0.0 {
@@ -99,7 +99,7 @@ impl Axis {
 
     /// An axis for any figure: from 0 if that leaves at most half of the axis empty, otherwise from a round
     /// value below the least.
-    pub(crate) fn of(unit: Unit, values: impl Iterator<Item = f64>) -> Self {
+    pub fn of(unit: Unit, values: impl Iterator<Item = f64>) -> Self {
         let known = values.filter(|v| v.is_finite() && v.abs() < 1e15);
         let (mut low, mut high) = extent(known);
         if unit == Unit::Milliseconds && low > 0.0 && high / low > WIDE {
@@ -133,7 +133,7 @@ impl Axis {
     }
 
     /// The axis of [`Self::of`], on the scale that the user has chosen, if any. A log scale needs them all above zero.
-    pub(crate) fn of_scale(is_log: Option<bool>, unit: Unit, values: &[f64]) -> Self {
+    pub fn of_scale(is_log: Option<bool>, unit: Unit, values: &[f64]) -> Self {
         let (low, high) = extent(values.iter().copied().filter(|value| value.is_finite()));
         let usual = Self::of(unit, values.iter().copied());
         match is_log {
@@ -147,13 +147,13 @@ impl Axis {
     }
 
     /// Whether the range overlaps `from..=to`.
-    pub(crate) fn meets(&self, from: f64, to: f64) -> bool {
+    pub fn meets(&self, from: f64, to: f64) -> bool {
         from < self.high && to > self.low || from == to && (self.low..=self.high).contains(&from)
     }
 
     /// The position of a value: 0 at the low end, 1 at the high end; values outside of the range are below 0 or
     /// above 1.
-    pub(crate) fn share(&self, value: f64) -> f64 {
+    pub fn share(&self, value: f64) -> f64 {
         if self.log {
             (value.max(self.low) / self.low).ln() / (self.high / self.low).ln()
         } else {
@@ -162,7 +162,7 @@ impl Axis {
     }
 
     /// About `many` round values of the range, with their labels.
-    pub(crate) fn ticks(&self, many: f64) -> Vec<(f64, String)> {
+    pub fn ticks(&self, many: f64) -> Vec<(f64, String)> {
         if many < 1.0 {
             return Vec::new();
         }
@@ -260,14 +260,14 @@ impl Axis {
 }
 
 /// The least and the largest value; infinity and minus infinity if there are none.
-pub(crate) fn extent(values: impl Iterator<Item = f64>) -> (f64, f64) {
+pub fn extent(values: impl Iterator<Item = f64>) -> (f64, f64) {
     let none = (f64::INFINITY, f64::NEG_INFINITY);
     values.fold(none, |(low, high), v| (low.min(v), high.max(v)))
 }
 
 /// Limits a latency to between a nanosecond and thirty years: other values would stretch the axis until nothing
 /// else is visible.
-pub(crate) fn plottable(ms: f64) -> f64 {
+pub fn plottable(ms: f64) -> f64 {
     ms.clamp(1e-6, 1e12)
 }
 
@@ -284,114 +284,5 @@ fn digits(tick: f64, step: f64) -> String {
         format!("{tick:.places$}")
     } else {
         format!("{tick:.2e}")
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use proptest::prelude::*;
-
-    fn texts(axis: &Axis, many: f64) -> Vec<String> {
-        axis.ticks(many).into_iter().map(|tick| tick.1).collect()
-    }
-
-    #[test]
-    fn ticks_of_time_are_of_the_clock_and_those_of_latency_lead_with_one() {
-        let time = Axis::linear(ValueFormat::Clock, 0.0, 480.0);
-        assert_eq!(texts(&time, 8.0)[..3], ["0:00", "1:00", "2:00"]);
-        let short = Axis::linear(ValueFormat::Clock, 0.0, 4.0);
-        assert_eq!(texts(&short, 4.0), ["0 s", "1 s", "2 s", "3 s", "4 s"]);
-        let age = Axis::linear(ValueFormat::Seconds, 0.0, 480.0);
-        assert_eq!(texts(&age, 8.0)[..3], ["0 s", "1 min", "2 min"]);
-        let latency = Axis::log(ValueFormat::Milliseconds, 3.0, 4000.0);
-        assert_eq!(texts(&latency, 4.0), ["10 ms", "100 ms", "1 s"]);
-    }
-
-    #[test]
-    fn shares_are_linear_or_logarithmic() {
-        let linear = Axis::linear(ValueFormat::Count, 0.0, 10.0);
-        assert_eq!(linear.share(2.5), 0.25);
-        assert!(linear.meets(-5.0, 0.1) && linear.meets(9.0, 20.0) && linear.meets(3.0, 3.0));
-        assert!(!linear.meets(-5.0, 0.0) && !linear.meets(10.0, 12.0) && !linear.meets(11.0, 11.0));
-        let log = Axis::log(ValueFormat::Count, 1.0, 100.0);
-        assert!((log.share(10.0) - 0.5).abs() < 1e-9);
-        assert_eq!(log.share(0.0), 0.0);
-    }
-
-    #[test]
-    fn neighbouring_ticks_never_read_the_same() {
-        let shares = Axis::of_availability([0.999_2, 0.999_9].into_iter());
-        // Steps of 0.025.
-        assert_eq!(texts(&shares, 5.0)[..2], ["99.900 %", "99.925 %"]);
-        let rates = Axis::linear(ValueFormat::Rate, 10_500.0, 10_560.0);
-        assert_eq!(
-            texts(&rates, 3.0),
-            ["10,500/s", "10,520/s", "10,540/s", "10,560/s"]
-        );
-        for (low, high) in [(0.0, 1e-5), (99.0, 99.01), (0.0, 3e9), (1234.0, 1239.0)] {
-            for format in [
-                ValueFormat::Count,
-                ValueFormat::Rate,
-                ValueFormat::Share,
-                ValueFormat::Milliseconds,
-            ] {
-                let mut all = texts(&Axis::linear(format, low, high), 5.0);
-                let before = all.len();
-                all.dedup();
-                assert_eq!(all.len(), before, "{format:?} {low} {high}: {all:?}");
-            }
-        }
-    }
-
-    #[test]
-    fn a_narrow_axis_has_more_than_one_tick() {
-        let shares = Axis::linear(ValueFormat::Share, 0.5, 0.75);
-        assert_eq!(texts(&shares, 2.0), ["50 %", "60 %", "70 %"]);
-    }
-
-    #[test]
-    fn the_range_holds_all_values() {
-        let axis = Axis::from_zero(ValueFormat::Rate, [3.0, 205.0, f64::NAN].into_iter());
-        assert_eq!((axis.low, axis.high), (0.0, 250.0));
-        let narrow = Axis::of_latencies([40.0, 90.0].into_iter());
-        assert!(!narrow.log && narrow.high >= 90.0);
-        let wide = Axis::of_latencies([3.0, 1900.0].into_iter());
-        assert_eq!((wide.low, wide.high, wide.log), (2.0, 2000.0, true));
-        assert_eq!(
-            Axis::from_zero(ValueFormat::Count, std::iter::empty()).high,
-            1.0
-        );
-    }
-
-    #[test]
-    fn an_axis_begins_at_zero_unless_that_wastes_it() {
-        let of = |unit, values: &[f64]| {
-            let axis = Axis::of(unit, values.iter().copied());
-            (axis.low, axis.high)
-        };
-        assert_eq!(of(Unit::Count, &[3.0, 10.0]), (0.0, 10.0));
-        assert_eq!(of(Unit::Count, &[96.0, 100.0]), (96.0, 100.0));
-        assert_eq!(of(Unit::Count, &[]), (0.0, 1.0));
-        assert_eq!(of(Unit::Count, &[0.0, 0.0]), (0.0, 1.0));
-        let shares = Axis::of(Unit::Ratio, [0.93, 1.0].into_iter());
-        assert_eq!(texts(&shares, 5.0).last().unwrap(), "100 %");
-        assert!(Axis::of(Unit::Milliseconds, [1.0, 900.0].into_iter()).log);
-    }
-
-    proptest! {
-        #[test]
-        fn every_value_is_on_its_axis(values in proptest::collection::vec(-1e12f64..1e12, 1..9)) {
-            for unit in [Unit::Count, Unit::PerSecond] {
-                let axis = Axis::of(unit, values.iter().copied());
-                let slack = (axis.high - axis.low) * 1e-3;
-                prop_assert!(axis.low < axis.high);
-                for value in &values {
-                    prop_assert!((axis.low - slack..=axis.high + slack).contains(value));
-                }
-                prop_assert!((1..=14).contains(&axis.ticks(5.0).len()));
-                prop_assert!(axis.ticks(2.0).len() >= 2);
-            }
-        }
     }
 }

@@ -5,10 +5,10 @@ use study::record::UNANSWERED;
 
 /// Something that is measured over time, or against a load.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct Measure {
-    pub(crate) name: &'static str,
-    pub(crate) color: Color,
-    pub(crate) format: ValueFormat,
+pub struct Measure {
+    pub name: &'static str,
+    pub color: Color,
+    pub format: ValueFormat,
 }
 
 const fn measure(name: &'static str, color: Color, format: ValueFormat) -> Measure {
@@ -20,22 +20,22 @@ const fn measure(name: &'static str, color: Color, format: ValueFormat) -> Measu
 }
 
 /// Requests made.
-pub(crate) const ISSUED: Measure = measure("issued", Color::Black, ValueFormat::Rate);
+pub const ISSUED: Measure = measure("issued", Color::Black, ValueFormat::Rate);
 /// Complete answers in time.
-pub(crate) const SUCCEEDED: Measure = measure("succeeded", Color::Green, ValueFormat::Rate);
+pub const SUCCEEDED: Measure = measure("succeeded", Color::Green, ValueFormat::Rate);
 /// Answers with a substitute.
-pub(crate) const DEGRADED: Measure = measure("degraded", Color::Sky, ValueFormat::Rate);
+pub const DEGRADED: Measure = measure("degraded", Color::Sky, ValueFormat::Rate);
 /// All kinds of failure together.
-pub(crate) const FAILED: Measure = measure("failed", Color::Vermilion, ValueFormat::Rate);
+pub const FAILED: Measure = measure("failed", Color::Vermilion, ValueFormat::Rate);
 /// The share of ended requests that succeeded.
-pub(crate) const AVAILABILITY: Measure = measure("availability", Color::Green, ValueFormat::Share);
+pub const AVAILABILITY: Measure = measure("availability", Color::Green, ValueFormat::Share);
 /// The share of ended requests that succeeded without anything missing or replaced.
-pub(crate) const IN_FULL: Measure = measure("not degraded", Color::Sky, ValueFormat::Share);
+pub const IN_FULL: Measure = measure("not degraded", Color::Sky, ValueFormat::Share);
 /// Requests without an answer so far.
-pub(crate) const IN_FLIGHT: Measure = measure("in flight", Color::Blue, ValueFormat::Count);
+pub const IN_FLIGHT: Measure = measure("in flight", Color::Blue, ValueFormat::Count);
 
 /// Kinds of failure, by their names in results.
-pub(crate) const FAILURES: [Measure; 7] = [
+pub const FAILURES: [Measure; 7] = [
     measure("timeout", Color::Vermilion, ValueFormat::Rate),
     measure("rejected", Color::Amber, ValueFormat::Rate),
     measure("unavailable", Color::Magenta, ValueFormat::Rate),
@@ -46,33 +46,32 @@ pub(crate) const FAILURES: [Measure; 7] = [
 ];
 
 /// Percentiles of successful requests; most objectives are about the 99th.
-pub(crate) const P50: Measure = measure("p50", Color::Blue1, ValueFormat::Milliseconds);
-pub(crate) const P90: Measure = measure("p90", Color::Blue2, ValueFormat::Milliseconds);
-pub(crate) const P95: Measure = measure("p95", Color::Blue3, ValueFormat::Milliseconds);
-pub(crate) const P99: Measure = measure("p99", Color::Blue4, ValueFormat::Milliseconds);
-pub(crate) const P99_9: Measure = measure("p99.9", Color::Blue5, ValueFormat::Milliseconds);
+pub const P50: Measure = measure("p50", Color::Blue1, ValueFormat::Milliseconds);
+pub const P90: Measure = measure("p90", Color::Blue2, ValueFormat::Milliseconds);
+pub const P95: Measure = measure("p95", Color::Blue3, ValueFormat::Milliseconds);
+pub const P99: Measure = measure("p99", Color::Blue4, ValueFormat::Milliseconds);
+pub const P99_9: Measure = measure("p99.9", Color::Blue5, ValueFormat::Milliseconds);
 
 /// Busy workers ÷ workers.
-pub(crate) const BUSY: Measure = measure("worker utilization", Color::Blue, ValueFormat::Share);
+pub const BUSY: Measure = measure("worker utilization", Color::Blue, ValueFormat::Share);
 /// The same of a service whose workers share cores.
-pub(crate) const BUSY_CORES: Measure = measure("core utilization", Color::Blue, ValueFormat::Share);
+pub const BUSY_CORES: Measure = measure("core utilization", Color::Blue, ValueFormat::Share);
 /// The share of workers that hold a request.
-pub(crate) const IN_USE: Measure = measure("workers in use", Color::Blue, ValueFormat::Share);
+pub const IN_USE: Measure = measure("workers in use", Color::Blue, ValueFormat::Share);
 /// The share of workers that are busy with requests whose callers had given up.
-pub(crate) const WASTED: Measure = measure("wasted", Color::Black, ValueFormat::Share);
+pub const WASTED: Measure = measure("wasted", Color::Black, ValueFormat::Share);
 /// A service's queue.
-pub(crate) const WAITING: Measure = measure("requests waiting", Color::Ochre, ValueFormat::Count);
+pub const WAITING: Measure = measure("requests waiting", Color::Ochre, ValueFormat::Count);
 /// Failed ÷ ended calls to a service.
-pub(crate) const CALLS_FAILING: Measure =
-    measure("calls failing", Color::Vermilion, ValueFormat::Share);
+pub const CALLS_FAILING: Measure = measure("calls failing", Color::Vermilion, ValueFormat::Share);
 /// 1 while a service has no instance up, and fallbacks respond in its place.
-pub(crate) const MASKED: Measure = measure("down, with fallback", Color::Sky, ValueFormat::Share);
+pub const MASKED: Measure = measure("down, with fallback", Color::Sky, ValueFormat::Share);
 /// Open breakers of all callers of a service.
-pub(crate) const BREAKERS_OPEN: Measure = measure("breakers open", Color::Pink, ValueFormat::Count);
+pub const BREAKERS_OPEN: Measure = measure("breakers open", Color::Pink, ValueFormat::Count);
 /// Instances of an autoscaled service.
-pub(crate) const INSTANCES: Measure = measure("instances", Color::Green, ValueFormat::Count);
+pub const INSTANCES: Measure = measure("instances", Color::Green, ValueFormat::Count);
 
 /// The measure of a kind of failure.
-pub(crate) fn failure(kind: &str) -> Option<Measure> {
+pub fn failure(kind: &str) -> Option<Measure> {
     FAILURES.into_iter().find(|one| one.name == kind)
 }

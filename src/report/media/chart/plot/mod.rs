@@ -6,26 +6,26 @@ use study::Unit;
 use study::objectives::Verdict;
 use study::record::Estimate;
 
-pub(crate) mod axis;
-mod color;
-pub(crate) mod measure;
+pub mod axis;
+pub mod color;
+pub mod measure;
 mod pattern;
-pub(crate) mod value_format;
+pub mod value_format;
 
-pub(crate) use axis::Axis;
-pub(crate) use color::Color;
-pub(crate) use measure::Measure;
-pub(crate) use pattern::Pattern;
-pub(crate) use value_format::ValueFormat;
+pub use axis::Axis;
+pub use color::Color;
+pub use measure::Measure;
+pub use pattern::Pattern;
+pub use value_format::ValueFormat;
 
 /// A workload or service is failing while more than this share of its requests does.
-pub(crate) const FAILING: f64 = 0.05;
+pub const FAILING: f64 = 0.05;
 /// What the mark of a missed objective is called.
 pub(crate) const MISSED: &str = "misses an SLO";
 
 /// How a curve looks.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum CurveKind {
+pub enum CurveKind {
     Line,
     /// The curve to look at.
     Strong,
@@ -44,40 +44,40 @@ pub(crate) enum CurveKind {
 
 /// A named series of values.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Curve {
-    pub(crate) name: String,
-    pub(crate) color: Color,
-    pub(crate) kind: CurveKind,
+pub struct Curve {
+    pub name: String,
+    pub color: Color,
+    pub kind: CurveKind,
     /// The x values; `None`: the middle of each window.
-    pub(crate) x: Option<Vec<f64>>,
+    pub x: Option<Vec<f64>>,
     /// The y values; NaN if nothing was measured.
-    pub(crate) y: Vec<f64>,
+    pub y: Vec<f64>,
     /// The intervals of the values.
-    pub(crate) interval: Option<IntervalBand>,
+    pub interval: Option<IntervalBand>,
     /// By value: whether the system misses any of its objectives there. Empty if it has none.
-    pub(crate) missed: Vec<bool>,
+    pub missed: Vec<bool>,
     /// Its dashes and markers on a slide, if colour alone must not tell it from the others.
-    pub(crate) pattern: Option<Pattern>,
+    pub pattern: Option<Pattern>,
 }
 
 /// An interval around each value.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct IntervalBand {
-    pub(crate) low: Vec<f64>,
-    pub(crate) high: Vec<f64>,
+pub struct IntervalBand {
+    pub low: Vec<f64>,
+    pub high: Vec<f64>,
 }
 
 /// A shaded part of the x axis.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Band {
-    pub(crate) label: String,
-    pub(crate) from: f64,
-    pub(crate) to: f64,
-    pub(crate) what: Shade,
+pub struct Band {
+    pub label: String,
+    pub from: f64,
+    pub to: f64,
+    pub what: Shade,
 }
 
 impl Band {
-    pub(crate) fn new(label: &str, [from, to]: [f64; 2], what: Shade) -> Self {
+    pub fn new(label: &str, [from, to]: [f64; 2], what: Shade) -> Self {
         Self {
             label: label.to_owned(),
             from,
@@ -89,7 +89,7 @@ impl Band {
 
 /// The meaning of a band.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Shade {
+pub enum Shade {
     /// Faults, changes and deployments.
     Fault,
     Warmup,
@@ -137,14 +137,14 @@ pub(crate) fn named(mut bands: Vec<&Band>) -> Vec<(&Band, String)> {
 
 /// A horizontal line at a value.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Rule {
-    pub(crate) label: String,
-    pub(crate) y: f64,
+pub struct Rule {
+    pub label: String,
+    pub y: f64,
 }
 
 impl Rule {
     /// The line of an objective, such as `availability` or `latency.p99`.
-    pub(crate) fn of(objective: &str, target: f64) -> Self {
+    pub fn of(objective: &str, target: f64) -> Self {
         let bound = match objective {
             "availability" => units::bound(true, target, Unit::Ratio, None),
             "degraded" => units::bound(false, target, Unit::Ratio, None),
@@ -162,26 +162,26 @@ impl Rule {
 
 /// Curves over two axes.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Plot {
-    pub(crate) title: String,
+pub struct Plot {
+    pub title: String,
     /// What readers must know to understand the plot.
-    pub(crate) about: String,
+    pub about: String,
     /// Plots of one group have the same x axis, and are zoomed together.
-    pub(crate) group: &'static str,
+    pub group: &'static str,
     /// The length of a window.
-    pub(crate) window: f64,
-    pub(crate) x: Axis,
-    pub(crate) y: Axis,
-    pub(crate) curves: Vec<Curve>,
-    pub(crate) bands: Vec<Band>,
-    pub(crate) rules: Vec<Rule>,
+    pub window: f64,
+    pub x: Axis,
+    pub y: Axis,
+    pub curves: Vec<Curve>,
+    pub bands: Vec<Band>,
+    pub rules: Vec<Rule>,
     /// Whether it is a low strip: its text is beside it, and the x axis has no labels.
-    pub(crate) lane: bool,
+    pub lane: bool,
 }
 
 impl Curve {
     /// A curve with values in the middle of windows; `at` sets other places.
-    pub(crate) fn new(name: impl Into<String>, color: Color, kind: CurveKind, y: Vec<f64>) -> Self {
+    pub fn new(name: impl Into<String>, color: Color, kind: CurveKind, y: Vec<f64>) -> Self {
         Self {
             name: name.into(),
             color,
@@ -195,12 +195,12 @@ impl Curve {
     }
 
     /// A curve with the name and colour of a measure, which are the same in every chart.
-    pub(crate) fn of(measure: Measure, kind: CurveKind, y: Vec<f64>) -> Self {
+    pub fn of(measure: Measure, kind: CurveKind, y: Vec<f64>) -> Self {
         Self::new(measure.name, measure.color, kind, y)
     }
 
     /// The means of some estimates, with their intervals.
-    pub(crate) fn of_estimates(
+    pub fn of_estimates(
         name: impl Into<String>,
         color: Color,
         kind: CurveKind,
@@ -215,12 +215,12 @@ impl Curve {
     }
 
     /// Sets the x values.
-    pub(crate) fn at(self, x: Vec<f64>) -> Self {
+    pub fn at(self, x: Vec<f64>) -> Self {
         Self { x: Some(x), ..self }
     }
 
     /// Adds intervals, if any value has one.
-    pub(crate) fn within(self, low: Vec<f64>, high: Vec<f64>) -> Self {
+    pub fn within(self, low: Vec<f64>, high: Vec<f64>) -> Self {
         let known = low.iter().zip(&high).any(|(low, high)| low < high);
         Self {
             interval: known.then_some(IntervalBand { low, high }),
@@ -229,7 +229,7 @@ impl Curve {
     }
 
     /// Sets the verdict at each value.
-    pub(crate) fn judged(self, verdicts: impl Iterator<Item = Option<Verdict>>) -> Self {
+    pub fn judged(self, verdicts: impl Iterator<Item = Option<Verdict>>) -> Self {
         let missed = verdicts
             .map(|verdict| verdict == Some(Verdict::Missed))
             .collect();
@@ -260,7 +260,7 @@ impl Curve {
 
 impl Plot {
     /// A plot without bands and rules, which is zoomed by itself.
-    pub(crate) fn new(title: impl Into<String>, x: Axis, y: Axis, curves: Vec<Curve>) -> Self {
+    pub fn new(title: impl Into<String>, x: Axis, y: Axis, curves: Vec<Curve>) -> Self {
         Self {
             title: title.into(),
             about: String::new(),
@@ -276,7 +276,7 @@ impl Plot {
     }
 
     /// The same with what readers must know.
-    pub(crate) fn about(self, about: impl Into<String>) -> Self {
+    pub fn about(self, about: impl Into<String>) -> Self {
         let about = about.into();
         Self { about, ..self }
     }
@@ -293,7 +293,7 @@ impl Plot {
 }
 
 /// `up to 76 % fail`; 100 % only if all do.
-pub(crate) fn failing_up_to(share: f64) -> String {
+pub fn failing_up_to(share: f64) -> String {
     if share > 0.99 {
         format!("up to {} fail", units::percent(share))
     } else {
@@ -302,20 +302,20 @@ pub(crate) fn failing_up_to(share: f64) -> String {
 }
 
 /// The largest measured value; 0 if there is none.
-pub(crate) fn highest(values: &[f64]) -> f64 {
+pub fn highest(values: &[f64]) -> f64 {
     let finite = values.iter().copied().filter(|v| v.is_finite());
     finite.fold(0.0, f64::max)
 }
 
 /// The mean of the measured values; 0 if there are none.
-pub(crate) fn mean(values: &[f64]) -> f64 {
+pub fn mean(values: &[f64]) -> f64 {
     let finite = values.iter().copied().filter(|v| v.is_finite());
     let count = finite.clone().count().max(1);
     finite.sum::<f64>() / count as f64
 }
 
 /// Adds one series to another, window by window.
-pub(crate) fn add(sum: &mut Vec<f64>, more: &[f64]) {
+pub fn add(sum: &mut Vec<f64>, more: &[f64]) {
     if sum.len() < more.len() {
         sum.resize(more.len(), 0.0);
     }
@@ -325,13 +325,13 @@ pub(crate) fn add(sum: &mut Vec<f64>, more: &[f64]) {
 }
 
 /// All values that the y axis of these curves must include.
-pub(crate) fn values(curves: &[Curve]) -> impl Iterator<Item = f64> {
+pub fn values(curves: &[Curve]) -> impl Iterator<Item = f64> {
     let own = curves.iter().flat_map(|curve| curve.y.iter().copied());
     own.chain(stacked(curves))
 }
 
 /// All x values of curves that have their own.
-pub(crate) fn places(curves: &[Curve]) -> impl Iterator<Item = f64> {
+pub fn places(curves: &[Curve]) -> impl Iterator<Item = f64> {
     curves.iter().flat_map(|it| it.x.iter().flatten().copied())
 }
 
@@ -345,21 +345,7 @@ pub(crate) fn on_top(below: &[f64], values: &[f64]) -> Vec<f64> {
 }
 
 /// The upper edge of the whole stack.
-pub(crate) fn stacked(curves: &[Curve]) -> Vec<f64> {
+pub fn stacked(curves: &[Curve]) -> Vec<f64> {
     let stack = curves.iter().filter(|curve| curve.kind == CurveKind::Stack);
     stack.fold(Vec::new(), |floor, curve| on_top(&floor, &curve.y))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn stacked_curves_add_up() {
-        let stack = |y: [f64; 2]| Curve::new("a", Color::Blue, CurveKind::Stack, y.to_vec());
-        let line = Curve::new("b", Color::Blue, CurveKind::Line, vec![9.0, 9.0]);
-        let curves = [stack([1.0, 2.0]), line, stack([3.0, f64::NAN])];
-        assert_eq!(stacked(&curves), [4.0, 2.0]);
-        assert!(values(&curves).any(|value| value == 4.0));
-    }
 }

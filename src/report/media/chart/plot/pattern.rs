@@ -4,11 +4,11 @@ use std::f64::consts::TAU;
 
 /// The look of the line with this index. The first eight all differ in their markers.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct Pattern(pub(crate) usize);
+pub struct Pattern(pub(crate) usize);
 
 impl Pattern {
     /// The lengths of a dash and of a gap, in widths of the line; `None` for a solid line.
-    pub(crate) fn dashes(self) -> Option<[f64; 2]> {
+    pub fn dashes(self) -> Option<[f64; 2]> {
         [None, Some([4.0, 3.0]), Some([1.0, 2.5]), Some([9.0, 3.0])][self.0 % 4]
     }
 

@@ -11,7 +11,7 @@ use study::record::Estimate;
 
 /// The kind of a value, which decides how it is written; `figures.js` knows the same names.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
-pub(crate) enum ValueFormat {
+pub enum ValueFormat {
     /// Milliseconds.
     #[serde(rename = "ms")]
     Milliseconds,
@@ -37,7 +37,7 @@ pub(crate) enum ValueFormat {
 
 impl ValueFormat {
     /// The value and its unit; a dash if there is no value.
-    pub(crate) fn text(self, value: f64) -> String {
+    pub fn text(self, value: f64) -> String {
         if !value.is_finite() {
             return NOTHING.into();
         }
@@ -55,7 +55,7 @@ impl ValueFormat {
     }
 
     /// The value beside an objective, with enough digits to see on which side of it the value is.
-    pub(crate) fn beside(self, value: f64, objective: Option<f64>) -> String {
+    pub fn beside(self, value: f64, objective: Option<f64>) -> String {
         match (self.unit(), objective) {
             (Some(unit), Some(_)) => figure(value, unit, objective),
             _ => self.text(value),
@@ -63,7 +63,7 @@ impl ValueFormat {
     }
 
     /// The [`interval`] of such a value.
-    pub(crate) fn interval(self, of: Estimate, objective: Option<f64>) -> Option<String> {
+    pub fn interval(self, of: Estimate, objective: Option<f64>) -> Option<String> {
         if self != Self::Seconds {
             return interval(of, self.unit()?, objective);
         }
@@ -91,38 +91,5 @@ impl From<Unit> for ValueFormat {
             Unit::PerSecond => Self::Rate,
             Unit::Count => Self::Count,
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_value_has_its_unit_and_an_interval_its_own() {
-        assert_eq!(ValueFormat::Share.text(0.999), "99.9 %");
-        assert_eq!(ValueFormat::Share.text(0.25), "25 %");
-        assert_eq!(ValueFormat::Quantile.text(1000.0), "p99.9");
-        assert_eq!(ValueFormat::Quantile.text(2.0), "p50");
-        assert_eq!(ValueFormat::Clock.text(125.0), "2:05");
-        assert_eq!(ValueFormat::Rate.text(f64::NAN), NOTHING);
-        assert_eq!(ValueFormat::Share.beside(0.9987, Some(0.999)), "99.87 %");
-        assert_eq!(
-            ValueFormat::Milliseconds.beside(500.4, Some(500.0)),
-            "500.4 ms"
-        );
-        assert_eq!(ValueFormat::Milliseconds.beside(500.4, None), "500 ms");
-        let estimate = |low, high| Estimate {
-            mean: Some(0.5),
-            low,
-            high,
-        };
-        let even = estimate(Some(0.25), Some(0.75));
-        assert_eq!(ValueFormat::Share.interval(even, None).unwrap(), "± 25 pts");
-        assert_eq!(
-            ValueFormat::Seconds.interval(even, None).unwrap(),
-            "± 250 ms"
-        );
-        assert_eq!(estimate(None, None).half_width(), None);
     }
 }

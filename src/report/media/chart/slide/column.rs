@@ -7,7 +7,7 @@ use super::sheet::{Sheet, regular};
 use super::theme::{HEIGHT, LABEL, MARGIN, SOFT, WIDTH};
 use super::titles::{FOOT, HEAD, name_below};
 use super::{curves, names};
-use crate::media::chart::plot::{Color, CurveKind, Plot};
+use crate::chart::plot::{Color, CurveKind, Plot};
 use plotters::style::text_anchor::HPos;
 
 /// The space between two plots, which has the name of the lower one.
@@ -17,7 +17,7 @@ const STRIP: f64 = 0.26;
 
 /// Draws the plots. The bands of the first one are used for all, as is its x axis. `spare` is the height
 /// that is left free at the bottom.
-pub(crate) fn draw(sheet: &Sheet<'_>, plots: &[Plot], spare: f64) -> String {
+pub fn draw(sheet: &Sheet<'_>, plots: &[Plot], spare: f64) -> String {
     let Some(first) = plots.first() else {
         return String::new();
     };

@@ -4,8 +4,8 @@ use super::frame::{Frame, Values};
 use super::points::{runs, steps, thin};
 use super::sheet::{Pixel, Sheet, faint, fill, fine, regular, stroke};
 use super::theme::{SOFT, TITLE};
-use crate::media::chart::plot::measure::FAILED;
-use crate::media::chart::plot::{Color, Curve, CurveKind, Pattern, Plot, on_top};
+use crate::chart::plot::measure::FAILED;
+use crate::chart::plot::{Color, Curve, CurveKind, Pattern, Plot, on_top};
 use paint::color::Rgb;
 use plotters::prelude::{AreaSeries, Circle, Cross, LineSeries, PointSeries, Polygon, ShapeStyle};
 use plotters::style::text_anchor::HPos;
@@ -132,7 +132,7 @@ fn has_points(curve: &Curve) -> bool {
 }
 
 /// Dashes are for the SLO, and for lines that have no markers to tell them apart.
-pub(super) fn dashes(curve: &Curve) -> Option<[f64; 2]> {
+pub fn dashes(curve: &Curve) -> Option<[f64; 2]> {
     curve.pattern.filter(|_| !has_points(curve))?.dashes()
 }
 

@@ -4,8 +4,8 @@
 use super::labels::{Area, widest};
 use super::sheet::{Pixel, Sheet, drawn, fine, point, regular, stroke};
 use super::theme::{GRID, HEIGHT, SOFT, WIDTH};
-use crate::media::chart::plot::Axis;
-use crate::media::chart::plot::axis::extent;
+use crate::chart::plot::Axis;
+use crate::chart::plot::axis::extent;
 use paint::FINENESS;
 use paint::canvas::Canvas;
 use paint::font::width;
@@ -25,14 +25,14 @@ const TICK: f64 = 6.0;
 pub(super) type Values = (f64, f64);
 
 /// The rectangle in which data are drawn. Values outside of its ranges are put at its edges.
-pub(super) struct Frame<'a> {
+pub struct Frame<'a> {
     chart: ChartContext<'a, &'a mut Canvas, Cartesian2d<Axis, Axis>>,
     pub(super) place: Area,
 }
 
 impl<'a> Frame<'a> {
     /// Draws nothing yet.
-    pub(super) fn new(sheet: &Sheet<'a>, x: &Axis, y: &Axis, place: Area) -> Self {
+    pub fn new(sheet: &Sheet<'a>, x: &Axis, y: &Axis, place: Area) -> Self {
         // Labels may take all that is left of the frame, and below it.
         let size = point((place.right, HEIGHT - place.top));
         let area = sheet.0.clone().shrink(point((0.0, place.top)), size);
@@ -47,7 +47,7 @@ impl<'a> Frame<'a> {
     }
 
     /// Where these values are on the sheet.
-    pub(super) fn at(&self, values: Values) -> Pixel {
+    pub fn at(&self, values: Values) -> Pixel {
         let (x, y) = self.chart.backend_coord(&values);
         (f64::from(x) / FINENESS, f64::from(y) / FINENESS)
     }
@@ -80,7 +80,7 @@ impl<'a> Frame<'a> {
     }
 
     /// Draws a dashed line.
-    pub(super) fn dashes(&mut self, line: Vec<Values>, style: ShapeStyle) {
+    pub fn dashes(&mut self, line: Vec<Values>, style: ShapeStyle) {
         let dashes = DashedLineSeries::new(line, fine(9.0), fine(8.0), style);
         drawn(self.chart.draw_series(dashes));
     }

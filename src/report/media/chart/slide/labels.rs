@@ -15,7 +15,7 @@ pub(crate) fn widest(texts: impl Iterator<Item = impl AsRef<str>>, size: f64) ->
 }
 
 /// Fits a text into `room`: returns the text and its size, which is smaller than `size` only if necessary.
-pub(crate) fn squeeze(text: &str, size: f64, room: f64) -> (String, f64) {
+pub fn squeeze(text: &str, size: f64, room: f64) -> (String, f64) {
     let share = room / width(text, size).max(f64::MIN_POSITIVE);
     let size = size * share.clamp(SMALLEST, 1.0);
     (fit(text, size, room), size)
@@ -23,7 +23,7 @@ pub(crate) fn squeeze(text: &str, size: f64, room: f64) -> (String, f64) {
 
 /// Shortens a text to the width `room`: whole words or parts of a name are replaced by `…`, beginning in the
 /// middle. Control characters, which SVG cannot contain, become `?`.
-pub(crate) fn fit(text: &str, size: f64, room: f64) -> String {
+pub fn fit(text: &str, size: f64, room: f64) -> String {
     // Tolerance for rounding: a text that fits exactly is not shortened.
     let room = room * 1.000_001;
     if width(text, size) <= room {
@@ -51,7 +51,7 @@ pub(crate) fn fit(text: &str, size: f64, room: f64) -> String {
 
 /// Shortens names that are shown together until each `fits`: `…` replaces their parts, first those that most of them
 /// have. A name keeps its last part, and the first that each other name lacks; so it may still be too long.
-pub(crate) fn abridged(names: &[&str], fits: impl Fn(&str) -> bool) -> Vec<String> {
+pub fn abridged(names: &[&str], fits: impl Fn(&str) -> bool) -> Vec<String> {
     let has = |name: &str, part: &str| {
         name.split(BETWEEN)
             .any(|own| own == part.trim_end_matches(BETWEEN))
@@ -83,7 +83,7 @@ pub(crate) fn abridged(names: &[&str], fits: impl Fn(&str) -> bool) -> Vec<Strin
 
 /// Breaks a text into at most `most` lines, between the parts of a name; the last line is shortened if the rest
 /// does not fit.
-pub(crate) fn wrap(text: &str, size: f64, room: f64, most: usize) -> Vec<String> {
+pub fn wrap(text: &str, size: f64, room: f64, most: usize) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     // A word is broken only if it is longer than a line.
     let parts = text.split_inclusive(' ').flat_map(|word| {
@@ -106,7 +106,7 @@ pub(crate) fn wrap(text: &str, size: f64, room: f64, most: usize) -> Vec<String>
 
 /// Moves heights apart to at least `gap`, keeping their order and moving them as little as possible, within
 /// `low..=high` if they all fit. Returns the new heights in the order of the old ones.
-pub(crate) fn spread(wanted: &[f64], gap: f64, low: f64, high: f64) -> Vec<f64> {
+pub fn spread(wanted: &[f64], gap: f64, low: f64, high: f64) -> Vec<f64> {
     let mut order: Vec<usize> = (0..wanted.len()).collect();
     order.sort_by(|&a, &b| wanted[a].total_cmp(&wanted[b]).then(a.cmp(&b)));
 
@@ -142,15 +142,15 @@ pub(crate) fn spread(wanted: &[f64], gap: f64, low: f64, high: f64) -> Vec<f64> 
 
 /// A rectangle.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(crate) struct Area {
-    pub(crate) left: f64,
-    pub(crate) top: f64,
-    pub(crate) right: f64,
-    pub(crate) bottom: f64,
+pub struct Area {
+    pub left: f64,
+    pub top: f64,
+    pub right: f64,
+    pub bottom: f64,
 }
 
 impl Area {
-    pub(crate) fn new((left, right): (f64, f64), (top, bottom): (f64, f64)) -> Self {
+    pub fn new((left, right): (f64, f64), (top, bottom): (f64, f64)) -> Self {
         Self {
             left,
             top,
@@ -169,91 +169,8 @@ impl Area {
 
 /// The row, counted from 0, in which a label `from..to` does not overlap those at its right; `None` if there is
 /// none. `taken` has the start of the leftmost label in each row.
-pub(crate) fn free_row(taken: &mut [f64], from: f64, to: f64) -> Option<usize> {
+pub fn free_row(taken: &mut [f64], from: f64, to: f64) -> Option<usize> {
     let row = taken.iter().position(|start| to <= *start)?;
     taken[row] = from;
     Some(row)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use proptest::prelude::*;
-
-    #[test]
-    fn labels_that_do_not_collide_stay() {
-        assert_eq!(spread(&[50.0, 10.0], 20.0, 0.0, 100.0), [50.0, 10.0]);
-        assert_eq!(spread(&[50.0, 50.0], 20.0, 0.0, 100.0), [40.0, 60.0]);
-        assert_eq!(
-            spread(&[0.0, 0.0, 90.0], 20.0, 0.0, 100.0),
-            [0.0, 20.0, 90.0]
-        );
-        assert_eq!(spread(&[], 20.0, 0.0, 100.0), [0.0; 0]);
-    }
-
-    #[test]
-    fn words_are_left_out_whole_and_only_where_there_is_no_room() {
-        let text = "provider-of-payments crash, unnoticed";
-        let whole = width(text, 20.0);
-        assert_eq!(fit(text, 20.0, whole), text);
-        for shorter in ["provider-of…unnoticed", "provider…unnoticed"] {
-            assert_eq!(fit(text, 20.0, width(shorter, 20.0) + 1.0), shorter);
-        }
-        assert_eq!(squeeze(text, 20.0, whole * 0.8).0, text);
-        // A single word can only be cut between letters.
-        let cut = fit("abcdefghijklmnopqrstuvwxyz", 20.0, 100.0);
-        assert!(cut.starts_with("ab") && cut.ends_with("yz"), "{cut}");
-    }
-
-    #[test]
-    fn long_names_are_broken_between_their_parts() {
-        let text = "{window: {time: 10s}, open_for: 5s}";
-        let lines = wrap(text, 20.0, width("{window: {time: 10s},", 20.0), 3);
-        assert_eq!(lines, ["{window: {time: 10s},", "open_for: 5s}"]);
-        assert_eq!(wrap(text, 20.0, 120.0, 1).len(), 1);
-    }
-
-    #[test]
-    fn similar_names_keep_what_differs() {
-        let names = [
-            "app-users-in-west-europe.p99",
-            "app-users-in-east-europe.p99",
-        ];
-        let within = |most| abridged(&names, |text| text.chars().count() <= most);
-        assert_eq!(within(28), names);
-        assert_eq!(within(16), ["…west-europe.p99", "…east-europe.p99"]);
-        assert_eq!(within(1), ["…west-…p99", "…east-…p99"]);
-    }
-
-    #[test]
-    fn rows_fill_from_the_first() {
-        let mut taken = [f64::INFINITY; 2];
-        assert_eq!(free_row(&mut taken, 10.0, 20.0), Some(0));
-        assert_eq!(free_row(&mut taken, 8.0, 15.0), Some(1));
-        assert_eq!(free_row(&mut taken, 12.0, 16.0), None);
-        assert_eq!(free_row(&mut taken, 0.0, 10.0), Some(0));
-    }
-
-    proptest! {
-        #[test]
-        fn a_shortened_label_fits(text in "[a-z -]{0,60}|\\PC{0,30}", room in 30.0f64..500.0) {
-            let (text, size) = squeeze(&text, 22.0, room);
-            prop_assert!(width(&text, size) <= room * 1.000_01, "{text}");
-        }
-
-        #[test]
-        fn spread_labels_keep_their_distance(
-            wanted in proptest::collection::vec(0.0f64..600.0, 0..20),
-        ) {
-            let places = spread(&wanted, 28.0, 0.0, 600.0);
-            let mut sorted = places.clone();
-            sorted.sort_by(f64::total_cmp);
-            for pair in sorted.windows(2) {
-                prop_assert!(pair[1] - pair[0] >= 28.0 - 1e-9);
-            }
-            for place in places {
-                prop_assert!((-1e-9..=600.0 + 1e-9).contains(&place));
-            }
-        }
-    }
 }

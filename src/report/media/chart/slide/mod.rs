@@ -2,23 +2,23 @@
 //! drawn as shapes, so that it looks the same without the font.
 
 mod bands;
-pub(crate) mod column;
-mod curves;
-mod frame;
+pub mod column;
+pub mod curves;
+pub mod frame;
 mod intervals;
-pub(crate) mod labels;
+pub mod labels;
 mod map;
 mod names;
-mod panels;
-mod points;
-pub(crate) mod sheet;
+pub mod panels;
+pub mod points;
+pub mod sheet;
 mod strips;
-pub(crate) mod theme;
+pub mod theme;
 mod titles;
 
 use super::Chart;
 use super::picture::{Body, Picture};
-use crate::media::Error;
+use crate::Error;
 use crate::units::joined;
 use paint::canvas::Canvas;
 use paint::image::{self, Letters};
@@ -26,7 +26,7 @@ use sheet::Sheet;
 
 /// SVG and PNG of a chart. A slide is shown without the verdict of its page: `alarm` says what is wrong with the system,
 /// or is empty.
-pub(crate) fn draw(picture: &Picture, alarm: &str) -> Result<Chart, Error> {
+pub fn draw(picture: &Picture, alarm: &str) -> Result<Chart, Error> {
     let chart = files(&canvas(picture, alarm), picture.name, &picture.title)?;
     Ok(Chart {
         of: picture.of.clone(),
@@ -35,7 +35,7 @@ pub(crate) fn draw(picture: &Picture, alarm: &str) -> Result<Chart, Error> {
 }
 
 /// The same with text that can be edited in the SVG. Its look then depends on the fonts of the reader.
-pub(crate) fn draw_editable(picture: &Picture, alarm: &str) -> Result<Chart, Error> {
+pub fn draw_editable(picture: &Picture, alarm: &str) -> Result<Chart, Error> {
     let canvas = canvas(picture, alarm);
     Ok(Chart {
         name: picture.name,
@@ -45,11 +45,11 @@ pub(crate) fn draw_editable(picture: &Picture, alarm: &str) -> Result<Chart, Err
     })
 }
 
-pub(crate) fn png(canvas: &Canvas) -> Result<Vec<u8>, Error> {
+pub fn png(canvas: &Canvas) -> Result<Vec<u8>, Error> {
     image::png(canvas).map_err(|error| Error::Chart(error.to_string()))
 }
 
-pub(crate) fn files(canvas: &Canvas, name: &'static str, title: &str) -> Result<Chart, Error> {
+pub fn files(canvas: &Canvas, name: &'static str, title: &str) -> Result<Chart, Error> {
     Ok(Chart {
         name,
         of: None,
@@ -58,7 +58,7 @@ pub(crate) fn files(canvas: &Canvas, name: &'static str, title: &str) -> Result<
     })
 }
 
-fn canvas(picture: &Picture, alarm: &str) -> Canvas {
+pub fn canvas(picture: &Picture, alarm: &str) -> Canvas {
     let mut canvas = Canvas::default();
     draw_on(&Sheet::on(&mut canvas), picture, alarm);
     canvas
@@ -83,9 +83,6 @@ fn draw_on(sheet: &Sheet<'_>, picture: &Picture, alarm: &str) {
     titles::head(sheet, &picture.title, &joined(&words, " · "), alarm);
 }
 
-pub(crate) fn draw_all(pictures: &[Picture], alarm: &str) -> Result<Vec<Chart>, Error> {
+pub fn draw_all(pictures: &[Picture], alarm: &str) -> Result<Vec<Chart>, Error> {
     pictures.iter().map(|one| draw(one, alarm)).collect()
 }
-
-#[cfg(test)]
-pub(crate) mod tests;

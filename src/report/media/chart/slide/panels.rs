@@ -7,7 +7,7 @@ use super::labels::{Area, abridged, fit, widest};
 use super::sheet::{Sheet, regular, stroke};
 use super::theme::{HEIGHT, LABEL, LINE, MARGIN, SOFT, WIDTH, darkened};
 use super::titles::{heading, is_whole_heading, name_below};
-use crate::media::chart::plot::{Curve, CurveKind, MISSED, Plot};
+use crate::chart::plot::{Curve, CurveKind, MISSED, Plot};
 use crate::units::{joined, only_if};
 use paint::font::width;
 use plotters::style::text_anchor::HPos;
@@ -15,7 +15,7 @@ use plotters::style::text_anchor::HPos;
 /// The height of the titles and of the names of the curves.
 const TOP: f64 = 150.0;
 /// The length of the sample line before a name.
-const SAMPLE: f64 = 70.0;
+pub const SAMPLE: f64 = 70.0;
 
 pub(super) fn draw(sheet: &Sheet<'_>, plots: &[Plot]) -> String {
     let Some(first) = plots.first() else {
@@ -101,7 +101,7 @@ fn panel(sheet: &Sheet<'_>, plot: &Plot, place: Area, size: f64) {
 
 /// The row, position and text of each name, with room for its sample line. There are at most two rows; names
 /// are shortened if they need more.
-fn side_by_side(names: &[&str]) -> Vec<(usize, f64, String)> {
+pub fn side_by_side(names: &[&str]) -> Vec<(usize, f64, String)> {
     let mut entries = Vec::new();
     for longest in [f64::INFINITY, 400.0, 300.0, 220.0, 160.0, 120.0, 90.0] {
         entries.clear();
@@ -124,7 +124,7 @@ fn side_by_side(names: &[&str]) -> Vec<(usize, f64, String)> {
 
 /// Divides an area into `count` equal areas, row by row, with gaps between them. Of all arrangements, the one
 /// is chosen whose areas are closest to the shape of a slide.
-pub(super) fn split(count: usize, whole: Area, (across, down): (f64, f64)) -> Vec<Area> {
+pub fn split(count: usize, whole: Area, (across, down): (f64, f64)) -> Vec<Area> {
     let (wide, high) = (whole.right - whole.left, whole.bottom - whole.top);
     let size = |columns: usize| {
         let rows = count.div_ceil(columns);
@@ -148,57 +148,4 @@ pub(super) fn split(count: usize, whole: Area, (across, down): (f64, f64)) -> Ve
         Area::new((left, left + wide), (top, top + high))
     };
     (0..count).map(place).collect()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use proptest::prelude::*;
-
-    const SHEET: Area = Area {
-        left: 50.0,
-        top: 160.0,
-        right: 1550.0,
-        bottom: 800.0,
-    };
-
-    proptest! {
-        #[test]
-        fn panels_do_not_overlap(count in 1usize..13) {
-            let all = split(count, SHEET, (40.0, 60.0));
-            prop_assert_eq!(all.len(), count);
-            for (at, one) in all.iter().enumerate() {
-                prop_assert!(one.left >= SHEET.left && one.right <= SHEET.right + 1e-9);
-                prop_assert!(one.top >= SHEET.top && one.bottom <= SHEET.bottom + 1e-9);
-                prop_assert!(one.right - one.left > 100.0 && one.bottom - one.top > 50.0);
-                let apart = |other: &Area| other.right <= one.left || other.bottom <= one.top;
-                prop_assert!(all[..at].iter().all(apart));
-            }
-        }
-    }
-
-    #[test]
-    fn a_panel_looks_like_a_slide() {
-        let columns = |count: usize| {
-            let all = split(count, SHEET, (40.0, 60.0));
-            all.iter().filter(|one| one.top == all[0].top).count()
-        };
-        assert_eq!([1, 2, 4, 6].map(columns), [1, 2, 2, 3]);
-    }
-
-    #[test]
-    fn names_of_lines_stand_beside_each_other() {
-        let long = "{attempts: 3, backoff: {base: 100ms, max: 2s}, budget: 20%}";
-        for names in [vec!["1", "2", "4"], vec![long; 3], vec![long; 8]] {
-            let entries = side_by_side(&names);
-            assert_eq!(entries.len(), names.len());
-            let end = |entry: &(usize, f64, String)| entry.1 + SAMPLE + width(&entry.2, LABEL);
-            for pair in entries.windows(2) {
-                assert!(pair[0].0 < pair[1].0 || end(&pair[0]) < pair[1].1);
-            }
-            assert!(entries.iter().all(|e| e.0 < 2 && end(e) <= WIDTH - MARGIN));
-        }
-        // There is room for it: nothing is cut.
-        assert_eq!(side_by_side(&[long])[0].2, long);
-    }
 }

@@ -12,26 +12,26 @@ use plotters::style::text_anchor::{HPos, Pos, VPos};
 use std::convert::Infallible;
 
 /// x and y, in pixels from the top left.
-pub(crate) type Pixel = (f64, f64);
+pub type Pixel = (f64, f64);
 
-pub(crate) struct Sheet<'a>(pub(crate) DrawingArea<&'a mut Canvas, Shift>);
+pub struct Sheet<'a>(pub(crate) DrawingArea<&'a mut Canvas, Shift>);
 
 impl<'a> Sheet<'a> {
-    pub(crate) fn on(canvas: &'a mut Canvas) -> Self {
+    pub fn on(canvas: &'a mut Canvas) -> Self {
         Self(canvas.into_drawing_area())
     }
 
     /// Draws a filled rectangle between two corners.
-    pub(crate) fn band(&self, from: Pixel, to: Pixel, style: ShapeStyle) {
+    pub fn band(&self, from: Pixel, to: Pixel, style: ShapeStyle) {
         drawn(self.0.draw(&Rectangle::new([from, to].map(point), style)));
     }
 
-    pub(crate) fn line(&self, ends: [Pixel; 2], style: ShapeStyle) {
+    pub fn line(&self, ends: [Pixel; 2], style: ShapeStyle) {
         drawn(self.0.draw(&PathElement::new(ends.map(point), style)));
     }
 
     /// Draws a line through points; `dashes` are the lengths of a dash and of a gap.
-    pub(crate) fn path(&self, points: &[Pixel], dashes: Option<[f64; 2]>, style: ShapeStyle) {
+    pub fn path(&self, points: &[Pixel], dashes: Option<[f64; 2]>, style: ShapeStyle) {
         let points = Vec::from_iter(points.iter().copied().map(point));
         drawn(match dashes {
             Some([dash, gap]) => self.0.draw(&DashedPathElement::new(
@@ -49,7 +49,7 @@ impl<'a> Sheet<'a> {
         drawn(self.0.draw(&Polygon::new(corners, style)));
     }
 
-    pub(crate) fn triangle(&self, corners: [Pixel; 3], style: ShapeStyle) {
+    pub fn triangle(&self, corners: [Pixel; 3], style: ShapeStyle) {
         drawn(self.0.draw(&Polygon::new(corners.map(point), style)));
     }
 
@@ -72,13 +72,13 @@ impl<'a> Sheet<'a> {
     }
 
     /// Writes a line of text; its middle is at the height of `at`.
-    pub(crate) fn text(&self, at: Pixel, text: &str, style: &TextStyle<'_>) {
+    pub fn text(&self, at: Pixel, text: &str, style: &TextStyle<'_>) {
         drawn(self.0.draw_text(text, style, point(at)));
     }
 }
 
 /// An opaque line.
-pub(crate) fn stroke(color: Rgb, width: f64) -> ShapeStyle {
+pub fn stroke(color: Rgb, width: f64) -> ShapeStyle {
     faint(color, width, 1.0)
 }
 
@@ -88,17 +88,17 @@ pub(crate) fn faint(color: Rgb, width: f64, alpha: f64) -> ShapeStyle {
 }
 
 /// An area with an opacity from 0 to 1.
-pub(crate) fn fill(color: Rgb, alpha: f64) -> ShapeStyle {
+pub fn fill(color: Rgb, alpha: f64) -> ShapeStyle {
     ink(color).mix(alpha).filled()
 }
 
 /// Text in the regular weight; `anchor` is the end of it that is at its position.
-pub(crate) fn regular(color: Rgb, size: f64, anchor: HPos) -> TextStyle<'static> {
+pub fn regular(color: Rgb, size: f64, anchor: HPos) -> TextStyle<'static> {
     font(color, size, FontStyle::Normal).pos(Pos::new(anchor, VPos::Center))
 }
 
 /// Text in the weight of titles, which begins at its position.
-pub(crate) fn bold(color: Rgb, size: f64) -> TextStyle<'static> {
+pub fn bold(color: Rgb, size: f64) -> TextStyle<'static> {
     font(color, size, FontStyle::Bold).pos(Pos::new(HPos::Left, VPos::Center))
 }
 

@@ -8,8 +8,8 @@ use super::labels::{Area, widest};
 use super::sheet::{Sheet, faint, fill, regular, stroke};
 use super::theme::{GRID, HEIGHT, LABEL, MARGIN, SOFT, TEXT, WIDTH, darkened};
 use super::titles::{FOOT, HEAD, heading, name_below};
-use crate::media::chart::picture::{Group, Strips};
-use crate::media::chart::plot::Plot;
+use crate::chart::picture::{Group, Strips};
+use crate::chart::plot::Plot;
 use paint::font::width;
 use plotters::style::text_anchor::HPos;
 

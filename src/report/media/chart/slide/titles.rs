@@ -3,7 +3,7 @@
 use super::labels::squeeze;
 use super::sheet::{Pixel, Sheet, bold, regular};
 use super::theme::{HEIGHT, LABEL, MARGIN, SOFT, SUBTITLE, TEXT, TITLE, WIDTH, darkened};
-use crate::media::chart::plot::measure::FAILED;
+use crate::chart::plot::measure::FAILED;
 use paint::font::{advance, width};
 use plotters::style::text_anchor::HPos;
 

@@ -1,7 +1,7 @@
 //! The data of a chart for the page's script; names are short to keep the page small.
 
-use crate::media::chart::plot::{Axis, Band, Curve, CurveKind, Plot, ValueFormat};
-use crate::media::html::script::short;
+use crate::chart::plot::{Axis, Band, Curve, CurveKind, Plot, ValueFormat};
+use crate::html::script::short;
 use serde::Serialize;
 
 #[derive(Serialize)]

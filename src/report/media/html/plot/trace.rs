@@ -1,7 +1,7 @@
 //! The shapes of curves in a plot: lines, which are interrupted where nothing was measured, areas and points.
 
 use super::{WIDE, up};
-use crate::media::chart::plot::{Curve, CurveKind, Plot, on_top};
+use crate::chart::plot::{Curve, CurveKind, Plot, on_top};
 use maud::{Html, html};
 
 pub(super) fn trace(plot: &Plot, at: usize, curve: &Curve) -> Html {
@@ -35,7 +35,7 @@ pub(super) fn trace(plot: &Plot, at: usize, curve: &Curve) -> Html {
 }
 
 /// The upper edge of the curves that are stacked below a curve.
-fn below(plot: &Plot, at: usize) -> Vec<f64> {
+pub fn below(plot: &Plot, at: usize) -> Vec<f64> {
     let floor = vec![0.0; plot.curves[at].y.len()];
     let before = plot.curves[..at]
         .iter()
@@ -55,7 +55,7 @@ fn points(plot: &Plot, curve: &Curve) -> impl Iterator<Item = Option<(f64, f64)>
     })
 }
 
-fn line(plot: &Plot, curve: &Curve) -> String {
+pub fn line(plot: &Plot, curve: &Curve) -> String {
     let mut path = String::new();
     let mut before = None;
     for point in points(plot, curve) {
@@ -77,7 +77,7 @@ fn dots(plot: &Plot, curve: &Curve) -> String {
 
 /// The area between two lines with the same x values. Values of windows are drawn as steps that are one window
 /// wide.
-fn area(plot: &Plot, curve: &Curve, top: &[f64], base: &[f64]) -> String {
+pub fn area(plot: &Plot, curve: &Curve, top: &[f64], base: &[f64]) -> String {
     let steps = curve.x.is_none() && matches!(curve.kind, CurveKind::Area | CurveKind::Stack);
     let corners = |values: &[f64]| -> Vec<(f64, f64)> {
         let values = values.iter().enumerate().filter(|(_, v)| v.is_finite());
@@ -110,38 +110,4 @@ fn area(plot: &Plot, curve: &Curve, top: &[f64], base: &[f64]) -> String {
         path.push('Z');
     }
     path
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::media::chart::plot::Color;
-    use crate::media::html::plot::tests::plot;
-
-    #[test]
-    fn a_line_breaks_where_nothing_was_measured() {
-        let curve = Curve::new(
-            "a",
-            Color::Blue,
-            CurveKind::Line,
-            vec![0.0, 5.0, f64::NAN, 10.0],
-        );
-        let plot = plot(vec![curve]);
-        let path = line(&plot, &plot.curves[0]);
-        // Windows of a second on an axis of four: their middles are at 1/8, 3/8, 7/8.
-        assert_eq!(path, "M500 1000h0L1500 500M3500 0h0");
-    }
-
-    #[test]
-    fn areas_are_stacked_steps() {
-        let stack = |y: [f64; 2]| Curve::new("a", Color::Blue, CurveKind::Stack, y.to_vec());
-        let plot = plot(vec![
-            stack([1.0, 2.0]),
-            stack([3.0, f64::NAN]),
-            stack([1.0, 1.0]),
-        ]);
-        assert_eq!(below(&plot, 2), [4.0, 2.0]);
-        let path = area(&plot, &plot.curves[0], &[5.0, 10.0], &[0.0, 0.0]);
-        assert_eq!(path, "M0 500H1000V0H2000V1000H1000H0Z");
-    }
 }

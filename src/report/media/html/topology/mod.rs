@@ -4,7 +4,7 @@
 mod shape;
 
 use super::layered::{Spacing, layout};
-use crate::media::chart::slide::labels::fit;
+use crate::chart::slide::labels::fit;
 use crate::units::{count, joined, percent};
 use maud::{Html, html};
 use paint::font::width as text_width;
@@ -46,35 +46,35 @@ const LABELLED: f64 = 0.01;
 
 /// A box.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct NodeBox {
-    pub(crate) name: String,
-    pub(crate) kind: NodeKind,
+pub struct NodeBox {
+    pub name: String,
+    pub kind: NodeKind,
     /// A few words below the name.
-    pub(crate) note: String,
+    pub note: String,
     /// More details, shown on hover.
-    pub(crate) detail: String,
+    pub detail: String,
     /// The part of the box that is filled, from 0 to 1.
-    pub(crate) busy: Option<f64>,
+    pub busy: Option<f64>,
     /// The zones of its instances; empty if the model has only one zone.
-    pub(crate) zones: Vec<String>,
+    pub zones: Vec<String>,
 }
 
 /// An arrow; arrows with the same ends are drawn as one.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Edge {
-    pub(crate) from: usize,
-    pub(crate) to: usize,
+pub struct Edge {
+    pub from: usize,
+    pub to: usize,
     /// The handler, topic or table at its end.
-    pub(crate) label: String,
+    pub label: String,
     /// Whether the caller waits for an answer, unlike for a message or a write.
-    pub(crate) is_call: bool,
+    pub is_call: bool,
     /// The number of ended calls, if they were counted.
-    pub(crate) ended: u64,
-    pub(crate) failed: u64,
+    pub ended: u64,
+    pub failed: u64,
 }
 
 /// Boxes with these notes, and edges without figures.
-pub(crate) fn unmeasured(of: &Topology, note: fn(&Node) -> String) -> (Vec<NodeBox>, Vec<Edge>) {
+pub fn unmeasured(of: &Topology, note: fn(&Node) -> String) -> (Vec<NodeBox>, Vec<Edge>) {
     let node_box = |node: &Node| NodeBox {
         name: node.name.clone(),
         kind: node.kind,
@@ -96,7 +96,7 @@ pub(crate) fn unmeasured(of: &Topology, note: fn(&Node) -> String) -> (Vec<NodeB
 }
 
 /// What is at the end of a link.
-pub(crate) fn label(link: &Link) -> String {
+pub fn label(link: &Link) -> String {
     let endpoints = link.edges.iter().filter_map(|edge| edge.rsplit_once('.'));
     let endpoints: Vec<&str> = endpoints.map(|(_, endpoint)| endpoint).collect();
     match link.kind {
@@ -111,17 +111,17 @@ pub(crate) fn label(link: &Link) -> String {
 }
 
 /// The drawing and what its colours mean.
-pub(crate) fn draw(boxes: &[NodeBox], links: &[Edge]) -> Html {
+pub fn draw(boxes: &[NodeBox], links: &[Edge]) -> Html {
     with_room_for("", boxes, links)
 }
 
 /// The same with boxes that are wide enough for this note, which a script may put there.
-pub(crate) fn with_room_for(note: &str, boxes: &[NodeBox], links: &[Edge]) -> Html {
+pub fn with_room_for(note: &str, boxes: &[NodeBox], links: &[Edge]) -> Html {
     html! { (without_legend(note, boxes, links)) (legend(&merged(links))) }
 }
 
 /// The drawing alone, for boxes and edges without figures.
-pub(crate) fn without_legend(note: &str, boxes: &[NodeBox], links: &[Edge]) -> Html {
+pub fn without_legend(note: &str, boxes: &[NodeBox], links: &[Edge]) -> Html {
     let arrows = merged(links);
     let ends: Vec<(usize, usize)> = arrows.iter().map(|arrow| (arrow.from, arrow.to)).collect();
     let wide = box_width(boxes, &ends).max((text_width(note, NOTE) + PADDING).ceil());
@@ -201,7 +201,7 @@ fn spacing(boxes: &[NodeBox], ends: &[(usize, usize)], wide: f64) -> Spacing {
 }
 
 /// All arrows with the same ends.
-struct Arrow<'a> {
+pub struct Arrow<'a> {
     from: usize,
     to: usize,
     labels: Vec<&'a str>,
@@ -210,7 +210,7 @@ struct Arrow<'a> {
     failed: u64,
 }
 
-fn merged(links: &[Edge]) -> Vec<Arrow<'_>> {
+pub fn merged(links: &[Edge]) -> Vec<Arrow<'_>> {
     let mut arrows: Vec<Arrow<'_>> = Vec::new();
     for link in links {
         let same = |arrow: &&mut Arrow<'_>| (arrow.from, arrow.to) == (link.from, link.to);
@@ -235,14 +235,14 @@ fn merged(links: &[Edge]) -> Vec<Arrow<'_>> {
 }
 
 impl Arrow<'_> {
-    fn share(&self) -> f64 {
+    pub fn share(&self) -> f64 {
         match self.ended {
             0 => 0.0,
             ended => self.failed as f64 / ended as f64,
         }
     }
 
-    fn class(&self) -> &'static str {
+    pub fn class(&self) -> &'static str {
         let step = STEPS
             .iter()
             .rev()
@@ -364,69 +364,5 @@ fn legend(arrows: &[Arrow<'_>]) -> Html {
             span { "calls that a fallback covers count as failed · thicker: more calls · the fill of a box: the utilization of its workers · click a box to show only its \
                     neighbours" }
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn node_box(name: &str) -> NodeBox {
-        NodeBox {
-            name: name.into(),
-            kind: NodeKind::Service,
-            note: "40 % busy".into(),
-            detail: String::new(),
-            busy: Some(0.4),
-            zones: vec!["a".into(), "b".into()],
-        }
-    }
-
-    fn link(from: usize, to: usize, ended: u64, failed: u64) -> Edge {
-        Edge {
-            from,
-            to,
-            label: "e".into(),
-            is_call: true,
-            ended,
-            failed,
-        }
-    }
-
-    #[test]
-    fn edges_with_the_same_ends_are_one_and_a_share_has_its_colour() {
-        let links = [link(0, 1, 900, 0), link(0, 1, 100, 20), link(1, 0, 10, 0)];
-        let arrows = merged(&links);
-        assert_eq!(arrows.len(), 2);
-        assert_eq!((arrows[0].share(), arrows[0].class()), (0.02, "e3"));
-        assert_eq!(arrows[1].class(), "e0");
-        let rare = [link(0, 1, 1_000_000, 1)];
-        assert_eq!(merged(&rare)[0].class(), "e1");
-    }
-
-    #[test]
-    fn a_service_names_its_zones() {
-        let text = draw(&[node_box("pay")], &[]).into_string();
-        assert!(text.contains(">zones a b</text>"), "{text}");
-    }
-
-    #[test]
-    fn hostile_names_stay_names() {
-        let name = "\"><script>alert(1)</script>";
-        let text = draw(&[node_box(name), node_box("b")], &[link(0, 1, 1, 1)]).into_string();
-        assert!(!text.contains("<script"), "{text}");
-        assert!(text.contains("<title>&quot;&gt;&lt;script"), "{text}");
-    }
-
-    #[test]
-    fn a_name_is_whole_where_a_box_has_room() {
-        let page = |name: &str| draw(&[node_box(name)], &[]).into_string();
-        assert!(page("ts-consign-price-service").contains(">ts-consign-price-service</text>"));
-        let long = "customers-of-the-region-number-one-who-come-by-mobile-phone";
-        assert!(
-            page(long).contains(&format!(">{long}</text>")),
-            "it is alone"
-        );
-        assert!(page(&long.repeat(3)).contains("…"), "longer than any box");
     }
 }

@@ -2,10 +2,10 @@
 
 use super::slide::{points, solid, tinted};
 use super::{DRAWING, Package, RELATIONS, emu};
-use crate::media::chart::slide::theme::{GRID, LABEL, SOFT};
 use crate::review::slides::monthly::{Look, MonthlyChart, Series};
-use crate::words::capital;
 use maud::{Html, html};
+use media::chart::slide::theme::{GRID, LABEL, SOFT};
+use media::words::capital;
 
 pub(super) const CHART: &str = "http://schemas.openxmlformats.org/drawingml/2006/chart";
 const SPREADSHEET: &str = "http://schemas.openxmlformats.org/spreadsheetml/2006/main";

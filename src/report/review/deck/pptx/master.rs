@@ -2,11 +2,11 @@
 
 use super::slide::{hex, placeholder, points, rectangle, slide_number, solid, tree};
 use super::{DRAWING, MASTER_ID, PRESENTATION, RELATIONS};
-use crate::media::chart::plot::Color;
-use crate::media::chart::slide::labels::Area;
-use crate::media::chart::slide::theme::{SOFT, STRIPE, SUBTITLE, TEXT, TITLE};
 use crate::review::deck::{FOOTER_AREA, FOOTER_SIZE, SUBTITLE_AREA, TITLE_AREA};
 use maud::{Html, html};
+use media::chart::plot::Color;
+use media::chart::slide::labels::Area;
+use media::chart::slide::theme::{SOFT, STRIPE, SUBTITLE, TEXT, TITLE};
 use paint::color::{Rgb, WHITE};
 
 /// A text whose place and style the master decides.

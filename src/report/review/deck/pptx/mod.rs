@@ -8,10 +8,10 @@ mod slide;
 
 use super::picture::canvas;
 use super::shapes::Shape;
-use crate::media::Error;
 use flate2::{Compression, write::DeflateEncoder};
 use itertools::chain;
 use maud::{Html, html};
+use media::Error;
 use paint::{HEIGHT, WIDTH};
 use rawzip::{CompressionMethod, ZipArchiveWriter, time::UtcDateTime};
 use std::io::Write;
@@ -125,7 +125,7 @@ fn add_chart(
     } = shape
     else {
         let path = format!("ppt/media/image{page}.png");
-        let png = crate::media::chart::slide::png(&canvas(std::slice::from_ref(shape)))?;
+        let png = media::chart::slide::png(&canvas(std::slice::from_ref(shape)))?;
         package.files.push((path.clone(), png));
         return Ok(("image", path));
     };

@@ -3,13 +3,13 @@
 use super::chart::CHART;
 use super::master::{FOOTER_PLACE, NUMBER_PLACE, Placeholder, SUBTITLE_PLACE, TITLE_PLACE};
 use super::{DRAWING, PRESENTATION, RELATIONS, emu};
-use crate::media::chart::plot::Color;
-use crate::media::chart::plot::axis::extent;
-use crate::media::chart::slide::labels::Area;
-use crate::media::chart::slide::sheet::Pixel;
-use crate::media::chart::slide::theme::{GRID, HEIGHT, MARGIN, SOFT, STRIPE, TEXT};
 use crate::review::deck::shapes::{Align, Role, Shape, Text};
 use maud::{Html, html};
+use media::chart::plot::Color;
+use media::chart::plot::axis::extent;
+use media::chart::slide::labels::Area;
+use media::chart::slide::sheet::Pixel;
+use media::chart::slide::theme::{GRID, HEIGHT, MARGIN, SOFT, STRIPE, TEXT};
 use paint::color::Rgb;
 
 const EMU_PER_POINT: f64 = 12_700.0;

@@ -9,10 +9,10 @@
 //! Rare failures can spoil the estimate. So wide gaps between tested loads are also halved, without an estimate.
 
 use super::crossing::{Reading, Side, zero_crossing};
-use crate::measure::objectives::Verdict;
-use crate::search::rounded;
-use crate::trials::threshold::bracket;
+use crate::rounded;
+use measure::objectives::Verdict;
 use std::collections::BTreeMap;
+use trials::threshold::bracket;
 
 /// The maximum number of tested loads.
 pub(super) const MAX_LOADS: usize = 12;
@@ -34,30 +34,30 @@ const VAGUE: f64 = 0.05;
 
 /// The requirements for a search.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Requirements {
+pub struct Requirements {
     /// The desired width of the interval, as a share of the load.
-    pub(super) within: f64,
+    pub within: f64,
     /// The initial number of replications of a load.
-    pub(super) first: u32,
+    pub first: u32,
     /// The maximum number of replications of a load.
-    pub(super) most: u32,
+    pub most: u32,
     /// The probability that any of the tests is wrong.
-    pub(super) error: f64,
+    pub error: f64,
     /// The range of loads.
-    pub(super) range: (f64, f64),
+    pub range: (f64, f64),
 }
 
 /// A test of a load with this total number of replications, whose verdict may be wrong with this probability.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(super) struct Test {
-    pub(super) load: f64,
-    pub(super) replications: u32,
-    pub(super) error: f64,
+pub struct Test {
+    pub load: f64,
+    pub replications: u32,
+    pub error: f64,
 }
 
 impl Requirements {
     /// A load that begins with the fewest replications.
-    fn candidate(&self, load: f64, side: Option<Side>) -> Candidate {
+    pub fn candidate(&self, load: f64, side: Option<Side>) -> Candidate {
         let need = self.first;
         Candidate { load, side, need }
     }
@@ -65,10 +65,10 @@ impl Requirements {
 
 /// A load that was tested.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(super) struct Tried {
-    pub(super) load: f64,
-    pub(super) verdict: Verdict,
-    pub(super) reading: Reading,
+pub struct Tried {
+    pub load: f64,
+    pub verdict: Verdict,
+    pub reading: Reading,
 }
 
 /// The probability that a verdict is wrong, for a load and a test by their numbers. The shares add up to at
@@ -85,7 +85,7 @@ fn share(load: usize, look: usize) -> f64 {
 /// Tests loads until the capacity lies between two that are as close as requested, or as the noise allows.
 ///
 /// `measure` runs all given tests, and returns the results.
-pub(super) fn find<E>(
+pub fn find<E>(
     wanted: &Requirements,
     seen: &[Reading],
     mut measure: impl FnMut(&[Test]) -> Result<Vec<(Verdict, Reading)>, E>,
@@ -120,7 +120,7 @@ pub(super) fn find<E>(
 
 /// A load that is to be tested.
 #[derive(Clone, Copy, PartialEq, Debug)]
-struct Candidate {
+pub struct Candidate {
     load: f64,
     /// Where it is expected.
     side: Option<Side>,
@@ -236,7 +236,7 @@ fn beyond(wanted: &Requirements, all: &[Reading], side: Side, tried: usize) -> O
 
 /// Runs more and more replications of some loads until their verdicts are certain, or the maximum is reached.
 /// `number` is that of the first one among all loads.
-fn test<E>(
+pub fn test<E>(
     wanted: &Requirements,
     loads: &[Candidate],
     number: usize,
@@ -306,6 +306,3 @@ fn more(
         Some((need as u32).max(least).min(wanted.most))
     }
 }
-
-#[cfg(test)]
-mod tests;

@@ -2,11 +2,11 @@
 
 use super::site::{Site, edit, is_minor};
 use super::usual_ms;
-use crate::measure::reach::Reach;
-use crate::search::catalogue::yaml;
-use crate::search::cure::amount::Amount;
-use crate::search::cure::change::{Caveat, Edit, Lever};
+use crate::catalogue::yaml;
+use crate::cure::amount::Amount;
+use crate::cure::change::{Caveat, Edit, Lever};
 use itertools::Itertools;
+use measure::reach::Reach;
 use model::{Dimension, ServiceId, Set, Step, Target};
 use serde_json::Value;
 

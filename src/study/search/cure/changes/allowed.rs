@@ -2,9 +2,9 @@
 
 use super::owner::Part;
 use super::site::{Site, edit};
-use crate::diagnosis::Effort;
-use crate::search::cure::change::{Caveat, Edit, Id, Lever, Prior};
-use crate::search::is_within;
+use crate::cure::change::{Caveat, Edit, Id, Lever, Prior};
+use crate::is_within;
+use diagnosis::Effort;
 use itertools::Itertools;
 use model::{EventId, Scheduling, Set, Source, Step, Threading, parse_quantity, timeline};
 

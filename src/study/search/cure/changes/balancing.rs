@@ -1,9 +1,9 @@
 //! Recipes for how callers choose among the instances of a service.
 
 use super::site::{Site, edit};
-use crate::search::catalogue::yaml;
-use crate::search::cure::amount::Amount;
-use crate::search::cure::change::{Caveat, Lever};
+use crate::catalogue::yaml;
+use crate::cure::amount::Amount;
+use crate::cure::change::{Caveat, Lever};
 use model::{BALANCER_SETTINGS, Discovery, EventId, ServiceId, Set, is_stateful, timeline};
 use policy::config::EjectionRules;
 use serde_json::Value;

@@ -5,9 +5,9 @@
 use super::owner::Calls;
 use super::site::{Site, edit};
 use super::usual_ms;
-use crate::search::catalogue::yaml;
-use crate::search::cure::amount::Amount;
-use crate::search::cure::change::{Caveat, Edit, Fact, Lever, Prior};
+use crate::catalogue::yaml;
+use crate::cure::amount::Amount;
+use crate::cure::change::{Caveat, Edit, Fact, Lever, Prior};
 use itertools::Itertools;
 use model::{Dimension, Set, word};
 use serde_json::Value;

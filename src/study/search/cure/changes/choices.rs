@@ -3,9 +3,9 @@
 use super::keys::Setting;
 use super::owner::Part;
 use super::site::{Site, edit};
-use crate::search::catalogue::yaml;
-use crate::search::cure::change::{Id, Lever};
-use crate::search::is_within;
+use crate::catalogue::yaml;
+use crate::cure::change::{Id, Lever};
+use crate::is_within;
 use itertools::{Itertools, chain};
 use model::{EndpointKind, Role, Target, endpoint_kind, forms_in_schema, word};
 use serde_json::{Value, json};

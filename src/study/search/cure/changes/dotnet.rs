@@ -2,8 +2,8 @@
 //! (`HttpStandardResilienceOptionsCustomValidator.cs`).
 
 use super::site::Site;
-use crate::search::cure::amount::Amount;
-use crate::search::cure::change::{Id, Lever};
+use crate::cure::amount::Amount;
+use crate::cure::change::{Id, Lever};
 use serde_json::Value;
 
 /// The breaker's window must last at least so many attempt timeouts.

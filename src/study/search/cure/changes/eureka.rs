@@ -1,6 +1,6 @@
 //! Settings of Eureka, which a model has at each service, and real files at the server or at a caller.
 
-use crate::search::cure::change::Lever;
+use crate::cure::change::Lever;
 use model::{Discovery, Model, ServiceId, Set, eureka};
 
 /// A lever for a key of one service's `discovery`, which also sets it for the services that have it from the same file.

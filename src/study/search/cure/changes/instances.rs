@@ -2,9 +2,9 @@
 
 use super::settings::{MORE_HARDWARE, ladder, resource};
 use super::site::{Site, edit};
-use crate::search::catalogue::yaml;
-use crate::search::cure::amount::Amount;
-use crate::search::cure::change::{Caveat, Edit, Fact, Lever};
+use crate::catalogue::yaml;
+use crate::cure::amount::Amount;
+use crate::cure::change::{Caveat, Edit, Fact, Lever};
 use model::{
     Dimension, Discovery, EndpointKind, Fault, Place, ScaleMetric, Scheduling, ServiceId, Set,
     Step, endpoint_kind, is_stateful, word, written_calls,

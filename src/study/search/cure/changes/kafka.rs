@@ -1,7 +1,7 @@
 //! The values that Kafka allows.
 
 use super::site::Site;
-use crate::search::is_within;
+use crate::is_within;
 use model::QueueId;
 
 /// Kafka's `group.min.session.timeout.ms`.

@@ -1,10 +1,10 @@
 //! The keys of a part of a model that a fix may move, with their amounts.
 
 use super::site::Site;
-use crate::search::catalogue::yaml;
-use crate::search::cure::amount::{Amount, with_times};
-use crate::search::cure::change::Moved;
-use crate::search::is_within;
+use crate::catalogue::yaml;
+use crate::cure::amount::{Amount, with_times};
+use crate::cure::change::Moved;
+use crate::is_within;
 use model::{
     Dimension, Key, Loaded, ModelPath, Role, Set, effective_layers, forms_in_schema, keys_within,
     word,

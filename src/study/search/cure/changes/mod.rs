@@ -22,12 +22,10 @@ mod settings;
 mod site;
 mod software;
 mod steps;
-#[cfg(test)]
-mod tests;
 
 use super::change::{Change, Id, Lever, Step};
 use super::leads::Leads;
-use crate::diagnosis::Effort;
+use diagnosis::Effort;
 
 pub(crate) use keys::{Setting, policy_settings};
 use model::{Loaded, Model, conflicts, rough_idle_time_ns};
@@ -45,7 +43,7 @@ macro_rules! catalogue {
     ($site:ident; $($recipe:ident = $id:literal in $block:literal, $effort:ident, $part:pat => $levers:expr;)*) => {
         /// A change that does more than move one setting.
         #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-        pub(crate) enum Recipe {
+        pub enum Recipe {
             $($recipe,)*
         }
 
@@ -134,7 +132,7 @@ catalogue! { site;
 }
 
 /// The levers of a model along the paths of its harmed requests.
-pub(super) fn levers(loaded: &Loaded, leads: &Leads) -> Vec<Lever> {
+pub fn levers(loaded: &Loaded, leads: &Leads) -> Vec<Lever> {
     let weight = |owner: &Owner| leads.weight_at(&owner.path, &owner.places);
     let mut owners = Owner::all(loaded);
     owners.retain(|owner| weight(owner) > 0.0);

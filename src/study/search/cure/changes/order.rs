@@ -2,8 +2,8 @@
 
 use super::owner::values_within;
 use super::site::Site;
-use crate::search::catalogue::yaml;
-use crate::search::cure::change::Lever;
+use crate::catalogue::yaml;
+use crate::cure::change::Lever;
 use itertools::Itertools;
 use model::{CANCELS, Set};
 use serde_json::Value;
@@ -46,7 +46,7 @@ pub(super) fn participants(site: &Site<'_>) -> Vec<Lever> {
     let lists = Vec::from_iter(lists.filter_map(|(path, list)| Some((path, list.as_array()?))));
     let own = lists
         .iter()
-        .filter(|(path, _)| crate::search::is_within(path, &site.owner.path));
+        .filter(|(path, _)| crate::is_within(path, &site.owner.path));
     let reordered = own
         .cartesian_product(&lists)
         .filter_map(|((path, own), (_, other))| {

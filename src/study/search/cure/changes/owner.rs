@@ -1,7 +1,7 @@
 //! The parts of a model that a change may have as its owner.
 
 use super::software::Software;
-use crate::search::cure::change::listed;
+use crate::cure::change::listed;
 use itertools::Itertools;
 use model::{
     CallSite, EventId, FaultKind, Loaded, Model, QueueId, ServiceId, Target, call_sites,
@@ -254,10 +254,7 @@ pub(super) fn called(model: &Model, step: &Value) -> Option<Target> {
 }
 
 /// A value at a path, and all values within it with their paths.
-pub(in crate::search::cure) fn values_within<'v>(
-    value: &'v Value,
-    path: &str,
-) -> Vec<(String, &'v Value)> {
+pub(in crate::cure) fn values_within<'v>(value: &'v Value, path: &str) -> Vec<(String, &'v Value)> {
     let mut all = vec![(path.to_owned(), value)];
     for (key, inner) in value.as_object().into_iter().flatten() {
         all.extend(values_within(inner, &format!("{path}.{key}")));

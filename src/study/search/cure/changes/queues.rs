@@ -1,7 +1,7 @@
 //! Recipes for message queues.
 
 use super::site::{Site, edit};
-use crate::search::cure::change::{Caveat, Lever};
+use crate::cure::change::{Caveat, Lever};
 use itertools::chain;
 use model::{QueueId, Set};
 

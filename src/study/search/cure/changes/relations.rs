@@ -1,9 +1,9 @@
 //! Keys whose amounts only have a meaning beside another key.
 
 use super::site::Site;
-use crate::search::cure::change::{Id, Lever, Prior};
-use crate::trials::quantity::{number, significant};
+use crate::cure::change::{Id, Lever, Prior};
 use model::Conflict;
+use trials::quantity::{number, significant};
 
 /// Where two values conflict, keeps only the amounts that go as far as `check` advises, or else the last one. Any other
 /// would leave the race, only rarer.

@@ -4,16 +4,16 @@ use super::allowed::{allowed, without_protection};
 use super::keys::{Setting, settings};
 use super::owner::Part;
 use super::site::{Site, edit};
-use crate::diagnosis::Effort;
-use crate::search::catalogue::yaml;
-use crate::search::cure::amount::{Amount, with_times};
-use crate::search::cure::change::{Caveat, Edit, Id, Lever, Prior, listed};
-use crate::search::is_within;
-use crate::trials::quantity::{significant, written};
+use crate::catalogue::yaml;
+use crate::cure::amount::{Amount, with_times};
+use crate::cure::change::{Caveat, Edit, Id, Lever, Prior, listed};
+use crate::is_within;
+use diagnosis::Effort;
 use itertools::{Itertools, chain};
 use model::{Dimension, Role, parse_quantity};
 use serde_json::{Value, json};
 use std::sync::Arc;
+use trials::quantity::{significant, written};
 
 /// The multiples of today's amount that are tried. Hardware has small steps, as each costs money, and ends early.
 pub(super) const MORE_HARDWARE: &[f64] = &[1.1, 1.25, 1.5, 1.75, 2.0, 2.5, 3.0, 4.0, 6.0, 8.0];

@@ -2,9 +2,9 @@
 
 use super::owner::{Owner, Part};
 use super::software::{self, Balancing, Software};
-use crate::diagnosis::Effort;
-use crate::search::cure::change::{Caveat, Edit, Fact, Lever, Moved, Prior, listed};
-use crate::search::cure::leads::Leads;
+use crate::cure::change::{Caveat, Edit, Fact, Lever, Moved, Prior, listed};
+use crate::cure::leads::Leads;
+use diagnosis::Effort;
 use itertools::Itertools;
 use model::{
     EndpointKind, Loaded, Model, ServiceId, Set, Target, effective_value, endpoint_kind,

@@ -5,10 +5,10 @@
 use super::Recipe::{self, *};
 use super::owner::Part;
 use super::site::Site;
-use crate::diagnosis::Effort;
-use crate::search::cure::amount::Amount;
-use crate::search::cure::change::{Id, Lever};
-use crate::search::is_within;
+use crate::cure::amount::Amount;
+use crate::cure::change::{Id, Lever};
+use crate::is_within;
+use diagnosis::Effort;
 use itertools::Itertools;
 use model::{CallSite, Loaded, ServiceId};
 use serde_json::Value;

@@ -3,13 +3,13 @@
 use super::owner::{called, values_within};
 use super::site::{Site, edit};
 use super::usual_ms;
-use crate::search::catalogue::yaml;
-use crate::search::cure::change::{Caveat, Edit, Lever};
-use crate::search::is_within;
-use crate::trials::quantity::number;
+use crate::catalogue::yaml;
+use crate::cure::change::{Caveat, Edit, Lever};
+use crate::is_within;
 use itertools::Itertools;
 use model::{Set, Step, Target, is_stateful, written_calls};
 use serde_json::{Value, json};
+use trials::quantity::number;
 
 /// The steps that have a key, at any depth, with their paths.
 fn steps<'v>(site: &'v Site<'_>, key: &'v str) -> impl Iterator<Item = (String, &'v Value)> {

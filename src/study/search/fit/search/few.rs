@@ -3,8 +3,8 @@
 //! Few figures leave most values open. Those stay as they were assumed, and not where a search happened to end.
 
 use super::{CHANCE, Point, STAYS, Search};
-use crate::StudyError;
-use crate::search::with;
+use crate::with;
+use record::error::StudyError;
 
 /// The most values that are changed.
 const MOST: usize = 3;

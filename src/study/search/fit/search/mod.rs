@@ -3,15 +3,15 @@
 mod few;
 
 use super::{FittedValue, MeasuredLoad, Target, least_error, together};
-use crate::StudyError;
-use crate::measure::metrics::Unit;
-use crate::search::validation::CheckedFigure;
-use crate::search::with;
-use crate::trials::evaluate::{fill, missing};
-use crate::trials::knob::Knob;
-use crate::trials::progress::Progress;
+use crate::validation::CheckedFigure;
+use crate::with;
+use measure::metrics::Unit;
 use model::Set;
+use record::error::StudyError;
 use std::collections::BTreeMap;
+use trials::evaluate::{fill, missing};
+use trials::knob::Knob;
+use trials::progress::Progress;
 
 /// The first points, for each unknown value.
 const FIRST: usize = 12;

@@ -4,18 +4,18 @@ use super::probe::Probe;
 use super::record::{AsWritten, TippingEffect as Effect};
 use super::suspect::Suspect;
 use super::triggers::Nature;
-use crate::diagnosis::content::diagnosis::{Factor, Incident, Reason, Symptom};
-use crate::diagnosis::diagnose;
-use crate::record::error::StudyError;
-use crate::record::limits::short_location;
-use crate::record::mechanism::Mechanism;
-use crate::record::profile::queue_of;
-use crate::record::{CauseCount, RunRecord, Verdict, edge};
-use crate::search::cure::Leads;
-use crate::trials::bench::Bench;
+use crate::cure::Leads;
+use diagnosis::content::diagnosis::{Factor, Incident, Reason, Symptom};
+use diagnosis::diagnose;
 use itertools::Itertools;
 use model::{Discovery, Loaded, Model, written_calls};
+use record::error::StudyError;
+use record::limits::short_location;
+use record::mechanism::Mechanism;
+use record::profile::queue_of;
+use record::{CauseCount, RunRecord, Verdict, edge};
 use std::mem::{Discriminant, discriminant};
+use trials::bench::Bench;
 
 /// The most events for the run of a model as it is written.
 const EVENTS_AS_WRITTEN: u64 = 30_000_000;
@@ -176,7 +176,7 @@ pub(super) fn is_same(
 }
 
 /// The diagnosis of a model that misses an SLO as it is written.
-pub(in crate::search::weakest) fn as_written(
+pub(in crate::weakest) fn as_written(
     bench: &Bench<'_>,
     loaded: &Loaded,
     warnings: &mut Vec<String>,

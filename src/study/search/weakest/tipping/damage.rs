@@ -4,10 +4,10 @@ use super::normal::{is_batch, measured, recoveries};
 use super::probe::{Case, Probe};
 use super::record::TippingEffect as Effect;
 use super::triggers::Nature;
-use crate::measure::history::History;
-use crate::measure::recovery::falls_short;
-use crate::search::catalogue::Kind;
+use crate::catalogue::Kind;
 use clock::{Duration, Instant};
+use measure::history::History;
+use measure::recovery::falls_short;
 use std::collections::BTreeMap;
 
 /// Damage has spread if a workload loses this share of its requests for so long, beyond those that are exposed.

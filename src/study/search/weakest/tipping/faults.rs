@@ -2,11 +2,11 @@
 
 use super::probe::Probe;
 use super::triggers::{Nature, Trigger};
-use crate::search::catalogue::{Entry, Kind, Way, dependencies, surging};
-use crate::trials::quantity::significant;
+use crate::catalogue::{Entry, Kind, Way, dependencies, surging};
 use itertools::{Itertools, chain};
 use model::{Model, Place};
 use std::ops::RangeInclusive;
+use trials::quantity::significant;
 
 /// The shortest faults in seconds. A shorter crash is no different, as it loses the same state.
 const MIN_PAUSE_S: f64 = 0.125;

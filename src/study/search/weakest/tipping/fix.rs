@@ -6,17 +6,17 @@ use super::record::{
 };
 use super::suspect::{FRESH, Suspect};
 use super::triggers::Nature;
-use crate::record::advice::Advice;
-use crate::record::error::StudyError;
-use crate::record::limits::Origin;
-use crate::search::advice::ModelFile;
-use crate::search::catalogue::{DEPLOYMENTS, Kind};
-use crate::search::cure::{Budget, Change, Fixer, Found, Leads, Lever, Outcome, Search};
-use crate::search::is_within;
-use crate::trials::bench::Bench;
-use crate::trials::conditions::Conditions;
+use crate::advice::ModelFile;
+use crate::advice::advise;
+use crate::catalogue::{DEPLOYMENTS, Kind};
+use crate::cure::{Budget, Change, Fixer, Found, Leads, Lever, Outcome, Search};
+use crate::is_within;
 use itertools::Itertools;
 use model::Set;
+use record::error::StudyError;
+use record::limits::Origin;
+use trials::bench::Bench;
+use trials::conditions::Conditions;
 
 /// A fix is sought for a trigger of so many times the tipping point, so that it does more than move that a little.
 const HARDER: f64 = 2.0;
@@ -52,7 +52,7 @@ impl<'a> Tipped<'a> {
         } = *self;
         let fix = |change: &Change| {
             let sets = self.for_model(&change.folded(&probe.bench));
-            change.fix(Advice::new(file, &sets, |_| true))
+            change.fix(advise(file, &sets, |_| true))
         };
         let (largest, harder) = (
             suspect.largest,

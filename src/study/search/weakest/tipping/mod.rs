@@ -22,9 +22,9 @@ pub use record::{
 
 use super::staged::Staged;
 use super::{Weakest, WeakestPlan};
-use crate::record::error::StudyError;
-use crate::search::advice::ModelFile;
-use crate::search::catalogue::{Entry, FAULTS};
+use crate::advice::ModelFile;
+use crate::catalogue::{Entry, FAULTS};
+use ::record::error::StudyError;
 use TippingEffect as Effect;
 use cause::Cause;
 use model::{Loaded, Model};

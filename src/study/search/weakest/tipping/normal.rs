@@ -1,10 +1,10 @@
 //! The work of each workload and queue without a trigger, and what a run loses beyond that.
 
-use crate::measure::cascade::windows_before;
-use crate::measure::counters::succeeded;
-use crate::measure::history::History;
-use crate::measure::recovery::{CHANCE, falls_short};
 use clock::{Duration, Instant};
+use measure::cascade::windows_before;
+use measure::counters::succeeded;
+use measure::history::History;
+use measure::recovery::{CHANCE, falls_short};
 use model::{Model, Source};
 use std::ops::Range;
 

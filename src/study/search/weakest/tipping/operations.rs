@@ -3,13 +3,13 @@
 use super::faults::SURGES;
 use super::probe::Probe;
 use super::triggers::{Nature, Trigger};
-use crate::search::catalogue::{Entry, FAULTS, Kind, PUSHES, Size};
-use crate::trials::quantity::{number, significant};
-use crate::trials::scales;
+use crate::catalogue::{Entry, FAULTS, Kind, PUSHES, Size};
 use clock::Duration;
 use itertools::{Itertools, chain};
 use model::{Discovery, Loaded, Model, ScaleMetric, Service, Set, Source};
 use serde_json::json;
+use trials::quantity::{number, significant};
+use trials::scales;
 
 /// The seconds in which a rollout replaces an instance, beside its start. The first few show what all of them do.
 const REPLACEMENT_S: f64 = 5.0;

@@ -1,9 +1,9 @@
 //! The tipping points that a search has found.
 
-use crate::record::ObjectiveRecord;
-use crate::record::advice::Fix;
-use crate::record::keywords::keywords;
-use crate::search::catalogue::Kind;
+use crate::catalogue::Kind;
+use record::ObjectiveRecord;
+use record::advice::Fix;
+use record::keywords;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;

@@ -4,9 +4,9 @@ use super::damage::Damage;
 use super::probe::{Case, Probe};
 use super::record::TippingEffect as Effect;
 use super::triggers::Trigger;
-use crate::StudyError;
-use crate::trials::threshold::{Scale, Threshold, side};
+use record::error::StudyError;
 use std::ops::Range;
+use trials::threshold::{Scale, Threshold, side};
 
 const SIZES: Scale = Scale::Quantity { is_whole: false };
 

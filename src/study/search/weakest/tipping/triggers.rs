@@ -1,11 +1,11 @@
 //! The faults and ordinary operations that may set off an incident, most of them with a size to vary.
 
-use crate::search::catalogue::{Entry, FAULTS, Kind, Scope, Size, paths_of};
-use crate::trials::quantity::significant;
+use crate::catalogue::{Entry, FAULTS, Kind, Scope, Size, paths_of};
 use clock::Duration;
 use model::{Loaded, Model, Set};
 use serde_json::Value;
 use std::ops::RangeInclusive;
+use trials::quantity::significant;
 
 /// A trigger is ranked by so many sizes, each of which is this many times smaller than the one before.
 const RANKED_SIZES: usize = 3;

@@ -4,10 +4,10 @@
 
 use super::probe::{Case, Probe};
 use super::triggers::{Nature, Trigger};
-use crate::measure::exposure::{Hit, publishers};
-use crate::measure::lost_work::{message_limit, request_limit};
-use crate::measure::topology::falls_back;
-use crate::search::catalogue::{self, Kind};
+use crate::catalogue::{self, Kind};
+use measure::exposure::{Hit, publishers};
+use measure::lost_work::{message_limit, request_limit};
+use measure::topology::falls_back;
 use model::{Model, call_sites, fault_events};
 
 /// The seconds that callers may take to avoid an instance that has failed, which is one period of Kubernetes' probes.

@@ -5,13 +5,14 @@
 //! free one (`NAME-2`, …) if the default one has the results of another model. A partial result goes to `NAME-partial`
 //! if the folder has a finished one.
 
-use crate::StudyError;
-use crate::store::output::atomic_swap::{FolderLock, exists};
-use crate::store::output::checksums::Checksums;
-use crate::store::output::contents::Contents;
-use crate::store::output::ownership::{ResultFiles, ResultKind, conflicting_file, results_in};
-use crate::store::output::signature::CommentSyntax;
-use crate::store::sweep::cells::file_of_shard;
+use crate::output::atomic_swap::{FolderLock, exists};
+use crate::output::checksums::Checksums;
+use crate::output::contents::Contents;
+use crate::output::output_error;
+use crate::output::ownership::{ResultFiles, ResultKind, conflicting_file, results_in};
+use crate::output::signature::CommentSyntax;
+use crate::sweep::cells::file_of_shard;
+use record::error::StudyError;
 use std::fs;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
@@ -172,7 +173,7 @@ impl OutDir {
         folder: &Path,
         files: &mut Vec<(String, Contents<'_>)>,
     ) -> Result<Option<String>, StudyError> {
-        let failed = |error| StudyError::output(folder, error);
+        let failed = |error| output_error(folder, error);
         fs::create_dir_all(folder).map_err(failed)?;
         let held = FolderLock::take(folder).map_err(failed)?;
         let there = results_in(folder);
@@ -302,11 +303,8 @@ fn check_writable(folder: &Path) -> Result<(), StudyError> {
         match written {
             // Another process has removed the folder that it had created.
             Err(error) if error.kind() == ErrorKind::NotFound && tries > 0 => tries -= 1,
-            Err(error) => return Err(StudyError::output(folder, error)),
+            Err(error) => return Err(output_error(folder, error)),
             Ok(()) => return Ok(()),
         }
     }
 }
-
-#[cfg(test)]
-mod tests;

@@ -1,8 +1,8 @@
 //! The spans of what an instance does for a chosen request, from its arrival to its answer.
 
 use super::{Task, Tracer, put};
-use crate::trials::trace::record::SpanKind;
-use crate::trials::trace::tree::Actor;
+use crate::trace::record::SpanKind;
+use crate::trace::tree::Actor;
 use clock::Instant;
 use cluster::{Activity, BranchKind, InstanceRef, JobTrigger, Note, TaskId};
 
