@@ -1,6 +1,6 @@
 //! Admission, degradation, balancers and outlier ejection.
 
-use crate::{around_service, complaint, model, ms};
+use super::{around_service, complaint, model, ms};
 use policy::config::{
     AdmissionControlConfig, AdmissionLayer, BalancerConfig, ConcurrencyAlgorithm, DegradeConfig,
     FailurePercentage, OutlierConfig, PriorityConfig, RateAlgorithm, SuccessRate,

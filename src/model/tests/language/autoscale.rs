@@ -1,6 +1,6 @@
 //! The autoscaler of a service.
 
-use crate::{around_service, complaint, model, ms};
+use super::{around_service, complaint, model, ms};
 use clock::Duration;
 use stormglass_model::{
     Autoscale, ScaleBehavior, ScaleChange, ScaleMetric, ScalePolicy, ScaleRules, ScaleSelect,

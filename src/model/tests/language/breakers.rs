@@ -1,6 +1,6 @@
 //! Circuit breakers: all keys and presets.
 
-use crate::{layer, ms};
+use super::{layer, ms};
 use policy::config::{
     Alignment, BreakerConfig, Counts, EndOfOpen, Judged, Late, LayerConfig, Opens, Released, Scope,
     SlowCall, Window,

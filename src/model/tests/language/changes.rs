@@ -1,6 +1,6 @@
 //! Changes during the run: pushes of configuration, deployments, and the revisions of services that result.
 
-use crate::{SHELF, at, complaint, model, ms};
+use super::{SHELF, at, complaint, model, ms};
 use stormglass_model::*;
 
 /// Two services under one policy, and these sections.

@@ -1,6 +1,6 @@
 //! Balancers that choose for connections.
 
-use crate::{around_service, complaint, model, ms};
+use super::{around_service, complaint, model, ms};
 use policy::config::{BalancerConfig, ConnectionConfig, PriorityLevels};
 
 fn balancer(text: &str) -> (BalancerConfig, Option<ConnectionConfig>) {

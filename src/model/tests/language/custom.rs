@@ -1,6 +1,6 @@
 //! Layers from other crates.
 
-use crate::{SHELF, around_layers};
+use super::{SHELF, around_layers};
 use clock::{Duration, Instant};
 use policy::Outcome;
 use policy::config::{BreakerConfig, CustomConfig, LayerConfig, RateAlgorithm, RetryConfig, Role};

@@ -1,6 +1,6 @@
 //! Distributions: from the usual parameters to those of a sampler.
 
-use crate::{around_steps, complaint, distribution, ms};
+use super::{around_steps, complaint, distribution, ms};
 use stormglass_model::Distribution;
 
 #[test]

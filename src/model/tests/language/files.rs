@@ -1,6 +1,6 @@
 //! Columns of CSV files as people and spreadsheets save them.
 
-use crate::{around_source, around_steps, ms};
+use super::{around_source, around_steps, ms};
 use clock::{Duration, Instant};
 use proptest::prelude::*;
 use std::io;

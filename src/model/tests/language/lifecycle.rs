@@ -1,6 +1,6 @@
 //! Standbys, memory and scaling to zero: what is refused, and where the message leads.
 
-use crate::{complaint, model};
+use super::{complaint, model};
 
 fn text(keys: &str) -> String {
     format!(

@@ -1,6 +1,6 @@
 //! Limits, files, and other edges of a model.
 
-use crate::{around_layers, around_service, around_source, around_steps, complaint, model};
+use super::{around_layers, around_service, around_source, around_steps, complaint, model};
 use stormglass_model::{Distribution, Step, Warmup, load};
 
 #[test]

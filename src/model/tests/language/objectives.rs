@@ -1,6 +1,6 @@
 //! `slo`: objectives of all workloads, of single ones, of queues, and the period that they hold over.
 
-use crate::{around_steps, complaint, model, ms};
+use super::{around_steps, complaint, model, ms};
 use clock::Duration;
 use stormglass_model::{LatencyQuantile, WorkloadSlo};
 

@@ -1,6 +1,6 @@
 //! Faults and links, and the places that they name.
 
-use crate::{around_steps, at, complaint, model, ms};
+use super::{around_steps, at, complaint, model, ms};
 use clock::Duration;
 use stormglass_model::*;
 

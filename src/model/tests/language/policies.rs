@@ -1,6 +1,6 @@
 //! Policies: every layer, its settings and defaults.
 
-use crate::{around_layers, layer, model, ms};
+use super::{around_layers, layer, model, ms};
 use clock::Duration;
 use policy::config::{
     Backoff, BreakerConfig, BulkheadConfig, Depositors, FallbackConfig, Jitter, LayerConfig,

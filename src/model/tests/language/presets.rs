@@ -1,6 +1,6 @@
 //! Sets reach the layers of a policy's preset, and the effective values of a policy change nothing when they are set.
 
-use crate::{around_layers, around_steps, model};
+use super::{around_layers, around_steps, model};
 use serde_json::{Value as Json, json};
 use stormglass_model::{Loaded, Set, edited, effective_layers, read, schema};
 

@@ -1,6 +1,6 @@
 //! Rate limits, concurrency limits and client-side throttling.
 
-use crate::{around_layers, complaint, layer, ms};
+use super::{around_layers, complaint, layer, ms};
 use clock::Duration;
 use policy::config::{
     ClientThrottleConfig, ConcurrencyAlgorithm, ConcurrencyConfig, LayerConfig, RateAlgorithm,

@@ -1,6 +1,6 @@
 //! Replicated services, and the crash of their leader.
 
-use crate::{complaint, model, ms};
+use super::{complaint, model, ms};
 use clock::Duration;
 use stormglass_model::{
     CrashMode, Distribution, FailoverBuffer, FaultKind, Model, Reads, Replication,

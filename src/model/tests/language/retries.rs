@@ -1,6 +1,6 @@
 //! Retries and hedges: presets, and every key that overrides them.
 
-use crate::{layer, ms};
+use super::{layer, ms};
 use policy::config::{
     AdaptiveRate, AllFailed, Backoff, ClampRange, Depositors, HedgeConfig, HedgeDelay, Heed,
     Jitter, LayerConfig, RetryBudget, RetryConfig, default_retry_on,

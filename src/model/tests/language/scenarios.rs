@@ -1,6 +1,6 @@
 //! Scenarios: the models that they make, and the places of mistakes.
 
-use crate::{SHELF, complaint};
+use super::{SHELF, complaint};
 use policy::custom::Registry;
 use stormglass_model::{Loaded, Scenario, Set, read, read_scenarios};
 

@@ -1,6 +1,6 @@
 //! Services, their queues and balancers, and the steps of their endpoints.
 
-use crate::{around_service, around_steps, complaint, model, ms};
+use super::{around_service, around_steps, complaint, model, ms};
 use clock::Duration;
 use policy::config::{BalancerConfig, Codel, Discipline};
 use stormglass_model::{

@@ -1,6 +1,6 @@
 //! `--set`, and the places of keys.
 
-use crate::{constant_poisson, ms};
+use super::{constant_poisson, ms};
 use policy::config::LayerConfig;
 use stormglass_model::{Abandoned, Distribution, Model, Set, Step, read};
 
@@ -425,7 +425,7 @@ workloads: {w: {target: s.e, batch: {size: 1}}}";
             .ok()
             .map(|loaded| loaded.model)
     };
-    let once = stormglass_model::without_faults(&crate::model(text));
+    let once = stormglass_model::without_faults(&super::model(text));
     assert_eq!(once.len(), 2);
     assert_eq!(
         with(&[&once[..], &once].concat()).unwrap(),

@@ -1,6 +1,6 @@
 //! Stores, the steps that read and write them, optional calls, and the keys of workloads.
 
-use crate::{around_source, around_steps, complaint, model, ms};
+use super::{around_source, around_steps, complaint, model, ms};
 use stormglass_model::{Distribution, Keys, Snapshot, Step, Store, Table};
 
 /// A model with the stores `stock` of `s` and `ledger` of `t`, around an endpoint of `s`.

@@ -1,6 +1,6 @@
 //! The `transaction` step: its keys and defaults, and which protocol takes which key.
 
-use crate::{complaint, model, ms};
+use super::{complaint, model, ms};
 use clock::Duration;
 use stormglass_model::*;
 

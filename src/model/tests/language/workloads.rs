@@ -1,6 +1,6 @@
 //! Workloads: every source, and traces from files.
 
-use crate::{around_source, at, complaint, constant_poisson, ms, source};
+use super::{around_source, at, complaint, constant_poisson, ms, source};
 use clock::{Duration, Instant};
 use stormglass_model::{Distribution, MmppState, RateProfile, RateSegment, Source};
 

@@ -1,6 +1,6 @@
 //! YAML as people write and paste it.
 
-use crate::{around_service, complaint, model};
+use super::{around_service, complaint, model};
 
 const USUAL: &str = "\
 x-usual: &usual {workers: 8, threading: async}
