@@ -1,7 +1,7 @@
 //! Boxes and arrows, written into the text.
 
 use super::about;
-use crate::send;
+use crate::common::send;
 use serde_json::{Value, json};
 
 /// `db` is also a policy, a pool, an endpoint, and the start of another name.

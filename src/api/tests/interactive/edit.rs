@@ -1,6 +1,7 @@
 //! Changes are written into the text, and leave all else in it as it is.
 
-use super::{about, send};
+use super::about;
+use crate::common::send;
 use serde_json::json;
 
 const MODEL: &str = "\

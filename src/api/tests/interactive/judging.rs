@@ -1,7 +1,7 @@
 //! What a page says of a run, and of a change.
 
 use super::about;
-use crate::send;
+use crate::common::send;
 use serde_json::json;
 
 /// One call in twenty fails, and the workers are never all busy.

@@ -5,7 +5,7 @@ mod edit;
 mod judging;
 mod variants;
 
-use super::{MODEL, ask, assert_near, result, send};
+use crate::common::{MODEL, ask, assert_near, result, send};
 use serde_json::{Value, json};
 use stormglass_api::{Progress, Project, study::ReplicationCache};
 

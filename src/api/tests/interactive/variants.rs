@@ -1,7 +1,7 @@
 //! An edit goes to the option or the scenario that it names, and all of those follow an edit of the model.
 
 use super::about;
-use crate::send;
+use crate::common::send;
 use model::{Document, WrittenValue};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;

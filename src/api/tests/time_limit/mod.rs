@@ -1,6 +1,10 @@
 //! Answers within a time, by a clock that moves on by a second whenever it is read.
 
-use super::*;
+use crate::common::{CRASH, MODEL};
+use serde_json::{Value, json};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
+use stormglass_api::{Progress, Project};
 
 /// The answer, what was known before it, and the readings of the clock.
 fn timed(question: &str, keys: &Value, time: &str) -> (Value, Vec<String>, u32) {

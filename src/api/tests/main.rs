@@ -1,0 +1,7 @@
+//! The library through its public interface. These tests also pass without the feature `files`.
+
+mod common;
+mod custom;
+mod interactive;
+mod questions;
+mod time_limit;
