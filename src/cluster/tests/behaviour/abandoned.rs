@@ -1,6 +1,6 @@
 //! Work whose caller has given up.
 
-use crate::log::{Log, measure, run};
+use super::log::{Log, measure, run};
 use policy::Outcome::{Error, Success, Timeout};
 
 /// One worker, 10 ms of work, and callers that wait for 5 ms.

@@ -1,6 +1,6 @@
 //! Admission: which requests an instance lets in, and that each of them gives back its slot.
 
-use crate::log::{Log, run};
+use super::log::{Log, run};
 use policy::Outcome::{Rejected, Success, Timeout, Unavailable};
 
 /// One worker, 10 ms per request, and these layers of admission.

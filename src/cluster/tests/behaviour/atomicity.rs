@@ -1,7 +1,7 @@
 //! Random transactions without faults, whose participants write their own stores: each order is complete or leaves nothing.
 
-use crate::log::run_for;
-use crate::orders::states;
+use super::log::run_for;
+use super::orders::states;
 use proptest::prelude::*;
 use proptest::sample::select;
 use stormglass_cluster::OrderState::{Compensated, Confirmed, Refused, Unacknowledged};

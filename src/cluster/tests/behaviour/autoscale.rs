@@ -3,7 +3,7 @@
 //!
 //! A request takes 10 ms, so that 100/s keep one worker busy.
 
-use crate::log::{Log, run, run_for};
+use super::log::{Log, run, run_for};
 use policy::Outcome::Success;
 use stormglass_cluster::DeploymentFact::RolledOut;
 
@@ -252,7 +252,7 @@ fn within_the_tolerance_nothing_changes() {
 #[test]
 fn a_push_scales_at_once() {
     let scaled = |metric: &str, key: &str| {
-        let log = crate::log::run(&format!(
+        let log = super::log::run(&format!(
             "
 services: {{s: {{autoscale: {{max: 9, interval: 1s, cooldown: 0s, {metric}}}, endpoints: {{e: []}}}}}}
 workloads: {{w: {{target: s.e, AT(0)}}}}
@@ -274,7 +274,7 @@ config: {{pushes: [{{at: 2.5s, set: {{services.s.{key}: 7}}}}, {{at: 6.5s, set: 
 
 #[test]
 fn a_paused_instance_reports_no_queue() {
-    let log = crate::log::run_for(
+    let log = super::log::run_for(
         "120s",
         "
 policies: {p: [timeout: 500ms]}
@@ -293,7 +293,7 @@ faults: [{at: 20s, pause: {instance: s-1}}]
 
 #[test]
 fn new_instances_avoid_a_zone_that_is_down() {
-    let log = crate::log::run(
+    let log = super::log::run(
         "
 zones: {a: {}, b: {}}
 services: {s: {instances: 2, autoscale: {min: 2, max: 6, metrics: []}, endpoints: {e: []}}}

@@ -1,7 +1,7 @@
 //! Balancers as callers use them. An instance has one worker and no queue, so that it refuses a request while
 //! it serves another one.
 
-use crate::log::{Log, run};
+use super::log::{Log, run};
 use policy::Outcome::{Rejected, Success};
 
 fn balanced(balancer: &str, instances: u32, times: &str, faults: &str) -> Log {

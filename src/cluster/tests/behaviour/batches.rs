@@ -1,6 +1,6 @@
 //! Workers that compute for several requests at once.
 
-use crate::log::{Log, assert_agrees, measure, run};
+use super::log::{Log, assert_agrees, measure, run};
 use policy::Outcome::{Rejected, Success, Timeout, Unavailable};
 
 const CALLS: &str = "w->gpu.infer";

@@ -1,6 +1,6 @@
 //! Caches: values that are found need not be computed.
 
-use crate::log::run;
+use super::log::run;
 use policy::Outcome::{Error, Success, Timeout};
 
 /// The duration of each request: 1 ms for the lookup, and 10 ms more for a miss.
@@ -120,7 +120,7 @@ faults: [{at: 140ms, for: 25ms, crash: {service: db}}]
 }
 
 /// Requests with the policy `hasty` give up after 5 ms.
-fn coalesced(miss: &str, workloads: &str) -> crate::log::Log {
+fn coalesced(miss: &str, workloads: &str) -> super::log::Log {
     run(&format!(
         "
 policies: {{hasty: [{{timeout: 5ms}}]}}
@@ -211,7 +211,7 @@ workloads: {{w: {{target: s.get, batch: {{size: 1000, at: {seconds}s}}}}}}
 #[test]
 fn an_invalidated_entry_is_fetched_again() {
     for entries in ["key", "all"] {
-        let log = crate::log::run(&format!("
+        let log = super::log::run(&format!("
 services: {{s: {{endpoints: {{get: [cache: {{keys: {{}}, starts: full, miss: [wait: 5ms]}}], put: [invalidate: {entries}]}}}}}}
 workloads:
   w: {{target: s.get, AT(10 20 110)}}

@@ -1,7 +1,7 @@
 //! The causes of failed requests: what each was waiting for. Services and edges have the same numbers as in the
 //! model, the workload's edge first.
 
-use crate::log::{Log, run};
+use super::log::{Log, run};
 use policy::Outcome;
 use stormglass_cluster::{Link, RootCause};
 

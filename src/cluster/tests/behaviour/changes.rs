@@ -1,6 +1,6 @@
 //! Changes of the configuration under load.
 
-use crate::log::{Log, measure, run};
+use super::log::{Log, measure, run};
 use policy::Outcome::{self, Success, Timeout};
 
 /// One service whose endpoint takes 10 ms, asked at these times, with these sections.
@@ -224,7 +224,7 @@ config: {pushes: [{at: 1s, set: {services.a.workers: 2}}]}
 
 #[test]
 fn requests_in_flight_keep_the_workers_that_a_push_removes() {
-    let log = crate::log::run_for(
+    let log = super::log::run_for(
         "10s",
         "
 services: {api: {workers: 2, endpoints: {get: [wait: 20s]}}}

@@ -1,6 +1,6 @@
 //! Faults of each instance on its own clock and of a part of a service, clients on a clock, and fan-out.
 
-use crate::log::{Log, assert_agrees, measure, run};
+use super::log::{Log, assert_agrees, measure, run};
 use policy::Outcome::{Error, Success};
 
 /// Ten instances in turn in two zones with two nodes each: `s-1`, `s-5` and `s-9` are on `a-1`. Requests go to one after

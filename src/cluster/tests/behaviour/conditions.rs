@@ -1,6 +1,6 @@
 //! Slowness, errors and surges, alone and combined.
 
-use crate::log::{Log, run};
+use super::log::{Log, run};
 use policy::Outcome::{Error, Success};
 
 fn slowed(more: &str, faults: &str) -> Vec<(f64, f64)> {

@@ -1,7 +1,7 @@
 //! Proxies that give up connecting to a machine that is lost or cut off. Istio does so after 10 s, and Envoy after 5 s.
 //! HAProxy has no default, so Linux ends its attempt after 127 s. A SYN is sent again after 1, 3 and 7 s.
 
-use crate::log::run_for;
+use super::log::run_for;
 use policy::Outcome::{self, Success, Timeout, Unavailable};
 
 const ISTIO: &str = "retry: {preset: istio, backoff: 0s}";

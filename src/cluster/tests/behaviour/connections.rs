@@ -1,7 +1,7 @@
 //! Connections: each request goes to the instance of its connection. An instance has one worker and no queue,
 //! so that it refuses a request while it serves another one.
 
-use crate::log::{Log, run};
+use super::log::{Log, run};
 use policy::Outcome::{Success, Timeout, Unavailable};
 
 fn connected(balancer: &str, rest: &str) -> Log {

@@ -1,6 +1,6 @@
 //! Fractions of cores, CPU quotas, and contention between requests.
 
-use crate::log::run;
+use super::log::run;
 
 /// Start and end of requests of 30 ms at these times, at one instance with these settings.
 fn calls(settings: &str, times: &str, faults: &str) -> Vec<(f64, f64)> {

@@ -1,6 +1,6 @@
 //! Crashes: what is lost, what callers notice, and when instances return.
 
-use crate::log::{Log, run};
+use super::log::{Log, run};
 use policy::Outcome::{Error, Rejected, Success, Timeout, Unavailable};
 
 /// One instance, 1 ms away, down from 5 to 15 ms, and starting for 4 ms after that.

@@ -1,6 +1,6 @@
 //! Degradation: steps that handlers can skip, and answers that say so.
 
-use crate::log::{Log, run};
+use super::log::{Log, run};
 use policy::Outcome::{Degraded, Error, Success};
 
 #[test]

@@ -1,6 +1,6 @@
 //! New versions: which instances serve which version when, the capacity during a deployment, and rollbacks.
 
-use crate::log::{Log, run};
+use super::log::{Log, run};
 use policy::Outcome::{self, Error, Success, Unavailable};
 use stormglass_cluster::DeploymentFact::{
     Alarm, Began, CorruptWrite, GivenUp, HeldBack, Restored, Reverted, RollbackBegan, RolledBack,

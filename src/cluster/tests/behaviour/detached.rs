@@ -1,6 +1,6 @@
 //! A timeout with `cancels: false` only stops waiting. All times are computed by hand.
 
-use crate::log::{Log, run};
+use super::log::{Log, run};
 use policy::Outcome::{self, Rejected, Success, Timeout};
 
 const EDGE: &str = "users->api.get";

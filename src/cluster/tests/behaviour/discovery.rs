@@ -1,6 +1,6 @@
 //! Discovery: when callers notice changes, to the millisecond if the protocol has no random delays.
 
-use crate::log::{Log, run_for};
+use super::log::{Log, run_for};
 use policy::Outcome::{Success, Unavailable};
 use stormglass_cluster::{Limits, World};
 
@@ -331,7 +331,7 @@ faults: [{{at: 10s, for: 20s, partition: {{groups: [[a], [b]]}}}}]
 
 #[test]
 fn room_for_more_instances_causes_no_panic() {
-    let log = crate::log::run_for(
+    let log = super::log::run_for(
         "60s",
         "
 services:

@@ -1,7 +1,7 @@
 //! What a fault at an awkward moment of a transaction leaves in the stores. Ten orders are placed at 1 s.
 
-use crate::log::{Log, run_for};
-use crate::orders::states;
+use super::log::{Log, run_for};
+use super::orders::states;
 use policy::Outcome::{Conflict, Success};
 use stormglass_cluster::OrderState::{Compensated, Confirmed, Duplicated, Lost, Refused, Stuck};
 use stormglass_cluster::{GroupFact, TransactionFact};
@@ -360,7 +360,7 @@ workloads:
 
 #[test]
 fn an_order_is_complete_when_the_recovery_job_has_committed_it() {
-    let mean = crate::log::measure("
+    let mean = super::log::measure("
 run: {duration: 60s}
 network: {within_zone: {latency: 10ms}}
 stores: {sa: {owner: a}, sb: {owner: b}}

@@ -1,7 +1,7 @@
 //! Outlier ejection: callers leave out instances that fail. The rules of ejection are tested with the policy;
 //! these tests check its inputs, and that callers respect its decisions.
 
-use crate::log::{Log, run, run_for};
+use super::log::{Log, run, run_for};
 use policy::Outcome::{Error, Timeout};
 
 /// A request every 10 ms to three instances in turn, of which the first has this fault.

@@ -1,6 +1,6 @@
 //! Faults and config changes that hit one endpoint. All times are computed by hand.
 
-use crate::log::{Log, run};
+use super::log::{Log, run};
 use policy::Outcome::{Error, Success};
 
 /// Each of two endpoints works for 100 ms, and is called at 0 and at 1 s.

@@ -1,7 +1,7 @@
 //! Kubernetes' endpoints: when callers learn that an instance is ready, has crashed, or hangs. Instances that
 //! are stopped are tested in `leaving`.
 
-use crate::log::{Log, run_for};
+use super::log::{Log, run_for};
 use policy::Outcome::{Success, Unavailable};
 
 /// Two instances, one of them with this fault; the only caller gets changes after 500 ms.
@@ -124,7 +124,7 @@ deployments: [{service: s, at: 5s}]
 
 #[test]
 fn a_machine_that_returns_reports_its_instance_as_unready() {
-    let log = crate::log::run_for("60s", "
+    let log = super::log::run_for("60s", "
 policies: {p: [timeout: 500ms]}
 services:
   s: {instances: 2, startup: 40s, balancer: round_robin, discovery: {kubernetes: {propagation: 1s}}, endpoints: {e: []}}

@@ -1,6 +1,6 @@
 //! Callers with `preset: envoy`, and Envoy's connection pools. `validate` compares combinations with the real one.
 
-use crate::log::{Log, run};
+use super::log::{Log, run};
 use policy::Outcome::{Error, Rejected, Success, Timeout};
 
 /// A request every 10 ms to `s`, which has these keys and faults.

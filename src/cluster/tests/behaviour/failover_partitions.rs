@@ -1,6 +1,6 @@
 //! Primaries that are cut off, and the writes that a failover loses.
 
-use crate::log::{Log, run_for};
+use super::log::{Log, run_for};
 use policy::Outcome::Success;
 use stormglass_cluster::OrderState;
 use study::record::Entry;

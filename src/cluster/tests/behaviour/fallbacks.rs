@@ -1,6 +1,6 @@
 //! Fallbacks that call another endpoint.
 
-use crate::log::{Log, run};
+use super::log::{Log, run};
 use policy::Outcome::{Degraded, Error, Success, Timeout};
 
 /// A request at 0 to `target`, with the policy `p` on the way to `first`.

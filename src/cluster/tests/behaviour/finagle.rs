@@ -1,6 +1,6 @@
 //! Finagle's fail-fast, failure accrual and nack admission. The measured figures are those of Finagle HTTP 24.2.0.
 
-use crate::log::{Log, run_for};
+use super::log::{Log, run_for};
 use policy::Outcome::{Error, Rejected, Success};
 
 /// Ten requests a second, which take 20 ms.

@@ -1,6 +1,6 @@
 //! Scaling from and to zero, by requests in flight, and onto nodes that take time.
 
-use crate::log::{Log, run_for};
+use super::log::{Log, run_for};
 use policy::Outcome::{Success, Timeout};
 use stormglass_cluster::{Link, MessageFact, RootCause};
 

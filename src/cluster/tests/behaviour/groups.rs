@@ -1,7 +1,7 @@
 //! Replicated services: which instances serve, which requests wait for a leader, what replication costs, and
 //! what readers see.
 
-use crate::log::{Log, run};
+use super::log::{Log, run};
 use clock::Duration;
 use policy::Outcome::{Conflict, Success, Timeout, Unavailable};
 use stormglass_cluster::GroupFact;
@@ -462,7 +462,7 @@ faults: [{{at: 3s, {fault}}}]
 
 #[test]
 fn a_leader_that_goes_on_after_a_short_pause_is_not_elected() {
-    let found = crate::log::measure("
+    let found = super::log::measure("
 run: {duration: 20s, warmup: 9s}
 services: {s: {instances: 3, replication: {protocol: raft, election_timeout: {uniform: {low: 1s, high: 2s}}}, endpoints: {e: []}}}
 workloads: {w: {target: s.e, batch: {size: 1}}}

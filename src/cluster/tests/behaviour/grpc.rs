@@ -1,6 +1,6 @@
 //! Callers with `preset: grpc`: they use only hosts to which they have a connection.
 
-use crate::log::{Log, run_for};
+use super::log::{Log, run_for};
 use policy::Outcome::{Error, Success, Timeout, Unavailable};
 
 /// A minute of requests every 100 ms, with a deadline of this length, to `s`, which has these keys and faults.
@@ -169,7 +169,7 @@ fn keepalive_leaves_a_slow_host_alone() {
 
 #[test]
 fn a_caller_that_restarts_connects_with_its_first_request() {
-    let log = crate::log::run(
+    let log = super::log::run(
         "
 network: {within_zone: {latency: 1ms}}
 services:

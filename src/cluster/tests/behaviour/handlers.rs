@@ -1,6 +1,6 @@
 //! The steps of handlers: branches, loops, choices, failures.
 
-use crate::log::{Log, run};
+use super::log::{Log, run};
 use policy::Outcome::{Error, Success};
 
 /// One request at 0 ms to a service with these steps.

@@ -1,6 +1,6 @@
 //! When RabbitMQ gives up on a silent consumer, beside `benches/servers/rabbitmq_heartbeat.csv`.
 
-use crate::log::{measure, run_for};
+use super::log::{measure, run_for};
 use stormglass_cluster::MessageFact::Delivered;
 
 /// The seconds from when a consumer falls silent until another one gets its message. It has connected at 1 s.

@@ -1,6 +1,6 @@
 //! Hedges: copies of a call at several instances at the same time.
 
-use crate::log::{Log, run};
+use super::log::{Log, run};
 use policy::Outcome::{Error, Success, Timeout};
 
 /// Two instances of one worker and 10 ms of work; the second one, which is picked first, is ten times

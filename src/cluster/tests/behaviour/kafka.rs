@@ -1,6 +1,6 @@
 //! Consumer groups: which partitions stop in a rebalance, and what is handled twice after a crash.
 
-use crate::log::{Log, run, run_for};
+use super::log::{Log, run, run_for};
 use stormglass_cluster::MessageFact::{self, Acknowledged, Duplicate, Recognized};
 
 const FIRST: MessageFact = MessageFact::Delivered { again: false };

@@ -1,6 +1,6 @@
 //! `preset: kafka` beside single runs of Kafka 4.3.1, from `benches/servers/kafka/runs.csv`. Each test names its scenario.
 
-use crate::log::measure;
+use super::log::measure;
 
 /// One producer, and three consumers of six partitions.
 const MODEL: &str = "

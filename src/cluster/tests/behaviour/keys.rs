@@ -1,6 +1,6 @@
 //! Keys of requests: which requests share a key, and the state that is kept for each.
 
-use crate::log::run;
+use super::log::run;
 use policy::Outcome::{Rejected, Success};
 
 /// Nine requests at the same time through a gateway to three instances, which can serve one each; returns how

@@ -1,7 +1,7 @@
 //! Nothing is known without a message: cancellations, closed connections, deliveries, heartbeats, watches and reads all
 //! meet the latency and the faults of the network.
 
-use crate::log::{run, run_for};
+use super::log::{run, run_for};
 use policy::Outcome::{Error, Success, Timeout, Unavailable};
 use stormglass_cluster::MessageFact::{Acknowledged, DeadLettered, Published};
 

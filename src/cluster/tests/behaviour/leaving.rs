@@ -4,7 +4,7 @@
 //! `s-1` restarts at 10 s, as the canary of two instances, and is down for 20 s. Both get ten requests a second
 //! in turn.
 
-use crate::log::{Log, run, run_for};
+use super::log::{Log, run, run_for};
 use policy::Outcome::{Error, Success, Unavailable};
 use stormglass_cluster::DeploymentFact::{Began, RolledOut};
 
@@ -236,7 +236,7 @@ deployments:
 
 #[test]
 fn a_drained_instance_gets_no_requests_until_the_push_is_taken_back() {
-    let log = crate::log::run(
+    let log = super::log::run(
         "
 services: {s: {instances: 2, balancer: round_robin, endpoints: {e: []}}}
 workloads: {w: {target: s.e, AT(10 11 30 31 32 33 50 51)}}

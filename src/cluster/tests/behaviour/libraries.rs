@@ -1,6 +1,6 @@
 //! The settings of Java and Go libraries in whole models. `model/tests/originals.rs` compares single decisions with the libraries.
 
-use crate::log::{Log, run_for};
+use super::log::{Log, run_for};
 use policy::Outcome::{Error, Rejected, Success, Timeout};
 
 const EDGE: &str = "users->api.get";

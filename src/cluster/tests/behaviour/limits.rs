@@ -1,6 +1,6 @@
 //! Whom a rate limit counts, and how many attempts a retry has.
 
-use crate::log::run;
+use super::log::run;
 use policy::Outcome::{Rejected, Success};
 
 /// The same limit in the caller and in the callee.

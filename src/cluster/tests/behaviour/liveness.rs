@@ -1,6 +1,6 @@
 //! Liveness probes: when an instance restarts, what that cures, and what it costs.
 
-use crate::log::{Log, run_for};
+use super::log::{Log, run_for};
 use policy::Outcome::{Success, Unavailable};
 
 fn probed(service: &str, load: &str) -> Log {
@@ -109,7 +109,7 @@ fn restarts_that_do_not_help_wait_ever_longer() {
 
 #[test]
 fn each_instance_runs_a_periodic_job_whatever_its_outcome() {
-    let log = crate::log::run_for(
+    let log = super::log::run_for(
         "10s",
         "
 services:

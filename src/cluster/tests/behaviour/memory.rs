@@ -1,6 +1,6 @@
 //! Memory: when an instance is killed, when it is back, and where its load goes.
 
-use crate::log::{Log, run, run_for};
+use super::log::{Log, run, run_for};
 use policy::Outcome::{Success, Unavailable};
 use stormglass_cluster::{Link, RootCause};
 
@@ -138,7 +138,7 @@ workloads: {w: {target: s.e, batch: {size: 50}}}
 
 #[test]
 fn callers_with_a_static_list_do_not_learn_of_a_kill() {
-    let log = crate::log::run_for(
+    let log = super::log::run_for(
         "20s",
         "
 services:

@@ -1,6 +1,6 @@
 //! Messages: how long they take, which are lost, and in which direction.
 
-use crate::log::{Log, run};
+use super::log::{Log, run};
 use policy::Outcome::{Error, Success, Timeout};
 
 #[test]

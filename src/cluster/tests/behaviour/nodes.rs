@@ -1,6 +1,6 @@
 //! Nodes with cores: how instances share them, and where instances find room.
 
-use crate::log::{Log, assert_agrees, measure, run, run_for};
+use super::log::{Log, assert_agrees, measure, run, run_for};
 use policy::Outcome::Success;
 use stormglass_cluster::{Link, RootCause};
 

@@ -1,6 +1,6 @@
 //! Connections that are opened, stay idle and leak; pools that are shared, or taken whole.
 
-use crate::log::run;
+use super::log::run;
 use policy::Outcome::{self, Error, Success};
 
 /// Requests that hold a connection for 10 ms, at so many instances in turn. Returns their ends.

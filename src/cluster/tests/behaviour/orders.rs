@@ -1,6 +1,6 @@
 //! Orders: the state in which each ends, according to what its services did and what its client was told.
 
-use crate::log::{Log, run};
+use super::log::{Log, run};
 use stormglass_cluster::OrderState::{
     self, Compensated, Confirmed, Corrupt, Duplicated, Lost, Open, Refused, Stuck, Unacknowledged,
 };

@@ -1,6 +1,6 @@
 //! Config changes that overlap: each instance has exactly those that have reached it, and were not rolled back.
 
-use crate::log::{measure, run_for};
+use super::log::{measure, run_for};
 use clock::Instant;
 use policy::Outcome;
 use stormglass_cluster::{EndReason, Limits, World};

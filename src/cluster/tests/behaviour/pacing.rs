@@ -1,6 +1,6 @@
 //! Requests that wait for their turn at a server's rate limit, and participants that wait for a lock.
 
-use crate::log::{Log, run};
+use super::log::{Log, run};
 use policy::Outcome::{Aborted, Rejected, Success};
 use stormglass_cluster::{Link, TransactionFact};
 

@@ -1,8 +1,8 @@
 //! Participants are called like anything else: where the protocol adds nothing, each has the figures of a `call` step.
 
-use crate::log::{Log, assert_agrees, measure, run};
-use crate::orders::states;
-use crate::transactions::ended;
+use super::log::{Log, assert_agrees, measure, run};
+use super::orders::states;
+use super::transactions::ended;
 use policy::Outcome::{Error, Rejected, Success, Timeout};
 use stormglass_cluster::OrderState::{Compensated, Confirmed, Duplicated};
 

@@ -1,6 +1,6 @@
 //! Pauses: no work is lost, but none is done.
 
-use crate::log::{Log, run};
+use super::log::{Log, run};
 use policy::Outcome::{Error, Rejected, Success, Timeout};
 
 /// `s` is paused from 4 to 104 ms.
@@ -311,7 +311,7 @@ fn a_start_goes_on_where_a_pause_has_stopped_it() {
         ("at: 500ms, for: 1s", 3500.0),
         ("at: 500ms, for: 550ms", 3100.0),
     ] {
-        let log = crate::log::run(&format!(
+        let log = super::log::run(&format!(
             "
 services: {{s: {{startup: 2s, endpoints: {{e: []}}}}}}
 workloads: {{w: {{target: s.e, AT(0)}}}}

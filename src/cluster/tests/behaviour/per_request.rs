@@ -1,6 +1,6 @@
 //! Times and choices that all attempts of a request have in common.
 
-use crate::log::{Log, run_for};
+use super::log::{Log, run_for};
 use policy::Outcome::{Success, Timeout};
 
 const EDGE: &str = "w->web.get";

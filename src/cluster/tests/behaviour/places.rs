@@ -1,6 +1,6 @@
 //! The placement of instances, and its effect on faults and messages.
 
-use crate::log::run;
+use super::log::run;
 use policy::Outcome::{Success, Timeout, Unavailable};
 
 /// `web` is in zone a; the database as `place` says; both zones and their nodes fail in turn.

@@ -1,6 +1,6 @@
 //! Policies around calls: retries, breakers, limits, fallbacks.
 
-use crate::log::{Log, run};
+use super::log::{Log, run};
 use policy::Outcome::{Degraded, Error, Rejected, Success, Timeout, Unavailable};
 
 /// The service is down until `until` (ms); requests of 1 ms with a policy.

@@ -1,6 +1,6 @@
 //! Consumers that poll: what follows from their heartbeats, fetches and commits.
 
-use crate::log::{measure, run};
+use super::log::{measure, run};
 use stormglass_cluster::MessageFact::{Acknowledged, DeadLettered, Delivered};
 
 /// Two consumers with a partition each, which gets a message every 20 ms. Both start at 1 s, so their heartbeats are at
@@ -95,7 +95,7 @@ fn only_a_static_member_does_not_wait_for_its_old_session() {
 }
 
 /// Each message takes a second.
-fn slow(keys: &str, load: &str, faults: &str) -> crate::log::Log {
+fn slow(keys: &str, load: &str, faults: &str) -> super::log::Log {
     run(&format!(
         "
 services:

@@ -1,6 +1,6 @@
 //! Pools of connections that requests hold for some of their steps.
 
-use crate::log::run;
+use super::log::run;
 use policy::Outcome::{self, Error, Success, Timeout};
 
 /// Requests that hold the only connection of `db` for 10 ms.

@@ -1,7 +1,7 @@
 //! Presets behave like the products after which they are named, in models as users write them. Every expected
 //! figure follows from the rules of the original; `docs/presets.md` names its version.
 
-use crate::log::{Log, run_for};
+use super::log::{Log, run_for};
 use policy::Outcome::{Rejected, Success, Unavailable};
 use stormglass_cluster::MessageFact::{Acknowledged, DeadLettered};
 

@@ -1,6 +1,6 @@
 //! Replicated partitions, and producers that retry until their delivery timeout.
 
-use crate::log::measure;
+use super::log::measure;
 
 /// Failed sends, lost messages, and the longest delay in seconds, at ten messages a second. `log-1` leads the only
 /// partition.

@@ -1,7 +1,7 @@
 //! Message queues: when messages are delivered, repeated or given up, what producers are told, and what is left
 //! after crashes.
 
-use crate::log::{Log, run};
+use super::log::{Log, run};
 use policy::Outcome::{Rejected, Success, Timeout};
 use stormglass_cluster::MessageFact::{
     self, Acknowledged, DeadLettered, Dropped, Duplicate, Expired, Published, Recognized, Refused,
@@ -389,7 +389,7 @@ workloads: {{w: {{target: a.e, AT(0)}}}}
         );
         let again = stormglass_cluster::MessageFact::Delivered { again: true };
         assert_eq!(
-            crate::log::run_for("3500us", &model).messages("q", again),
+            super::log::run_for("3500us", &model).messages("q", again),
             [1.0, 2.0, 3.0],
             "{keys}"
         );
@@ -398,7 +398,7 @@ workloads: {{w: {{target: a.e, AT(0)}}}}
 
 #[test]
 fn a_purge_drops_the_waiting_messages_and_no_later_one() {
-    let log = crate::log::run(
+    let log = super::log::run(
         "
 services: {p: {endpoints: {e: [publish: q]}}, c: {endpoints: {e: [compute: 10ms]}}}
 queues: {q: {consumer: c.e, purge_at: 15ms}}
@@ -414,7 +414,7 @@ workloads: {w: {target: p.e, AT(0 1 2 3 16)}}
 
 #[test]
 fn with_the_same_draws_a_message_that_fails_once_always_fails() {
-    let log = crate::log::run(
+    let log = super::log::run(
         "
 services: {p: {endpoints: {e: [publish: q]}}, c: {workers: 99, endpoints: {e: [fail: 50%]}}}
 queues: {q: {consumer: c.e, same_draws: true, max_deliveries: 9}}

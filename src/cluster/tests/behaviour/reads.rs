@@ -1,6 +1,6 @@
 //! Reads by another service than the owner: at the owner, at a read replica, or from a cache.
 
-use crate::log::{Log, run, run_for};
+use super::log::{Log, run, run_for};
 use policy::Outcome::{Conflict, Error, Success, Timeout};
 
 /// By how many milliseconds the stale reads of replicas and caches were out of date.

@@ -1,6 +1,6 @@
 //! What reaches a registry: the built-in one behind the network, the peers of Eureka, and the recipe for Nacos.
 
-use crate::log::{Log, run_for};
+use super::log::{Log, run_for};
 
 /// Users call `s`, which has an instance in each of three zones. `r` can be its registry.
 fn called(duration: &str, discovery: &str, faults: &str) -> Log {

@@ -1,8 +1,8 @@
 //! Two laws of releases: whatever makes the requests of a change fail, an alert on the error rate stops it, and once it is
 //! rolled back, the system behaves as it did before.
 
-use crate::log::{Log, run_for};
-use crate::orders::states;
+use super::log::{Log, run_for};
+use super::orders::states;
 use policy::Outcome::{Error, Success};
 use stormglass_cluster::DeploymentFact;
 use stormglass_cluster::OrderState::{Confirmed, Corrupt, Lost};

@@ -1,6 +1,6 @@
 //! Which of the attempts that end as unavailable a proxy or a client sends again.
 
-use crate::log::run_for;
+use super::log::run_for;
 use policy::Outcome::{self, Success, Unavailable};
 
 const ISTIO: &str = "preset: istio";

@@ -1,6 +1,6 @@
 //! Instances that end because of what their requests do.
 
-use crate::log::{run, run_for};
+use super::log::{run, run_for};
 use policy::Outcome::{self, Success, Unavailable};
 
 /// A start takes 15 ms.

@@ -1,7 +1,7 @@
 //! What TCP resends after a fault. Unless stated, a message takes 1 ms, so TCP resends it after 202, 404, 808 and 1,616 ms.
 
-use crate::log::{Log, run, run_for};
-use crate::transactions::ended;
+use super::log::{Log, run, run_for};
+use super::transactions::ended;
 use policy::Outcome::{Success, Timeout, Unavailable};
 use std::collections::BTreeMap;
 use stormglass_cluster::{Link, MessageFact, RootCause};
@@ -107,7 +107,7 @@ fn a_gap_delays_the_prepare_of_a_transaction() {
     // The prepare is sent at 505 ms, and the transaction would end at 513 ms.
     let fault =
         "faults: [{at: 400ms, for: 400ms, loss: {to: stock, ratio: 100%, retransmit: true}}]";
-    let log = crate::xa::shop("participants: [stock.take, money.pay]", "0", fault);
+    let log = super::xa::shop("participants: [stock.take, money.pay]", "0", fault);
     assert_eq!(ended(&log), [(513.0 + 404.0, true)]);
 }
 

@@ -1,7 +1,7 @@
 //! Rolling updates with bounds, like those of a Kubernetes deployment: the number of instances over time, and
 //! what callers notice.
 
-use crate::log::{Log, run_for};
+use super::log::{Log, run_for};
 use policy::Outcome::{Error, Success};
 use stormglass_cluster::DeploymentFact::{Began, Reverted, RolledBack, RolledOut};
 

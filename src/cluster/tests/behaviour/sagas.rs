@@ -4,7 +4,7 @@
 //! A message takes 1 ms. A request that is sent at 0 reaches `order` at 1. The work of `stock` takes 5 ms, that
 //! of `money` 3 ms; undoing or confirming at `stock` takes 2 ms.
 
-use crate::log::{Log, run};
+use super::log::{Log, run};
 use clock::Duration;
 use policy::Outcome::{Aborted, Success};
 use stormglass_cluster::TransactionFact;

@@ -1,6 +1,6 @@
 //! Workloads: the times of requests.
 
-use crate::log::{run, run_for};
+use super::log::{run, run_for};
 
 fn starts(duration: &str, source: &str) -> Vec<f64> {
     let log = run_for(

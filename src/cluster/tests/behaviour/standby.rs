@@ -1,6 +1,6 @@
 //! A primary with a standby, and names that callers look up.
 
-use crate::log::{Log, run, run_for};
+use super::log::{Log, run, run_for};
 use policy::Outcome::{self, Error, Success, Unavailable};
 use stormglass_cluster::{Link, RootCause};
 

@@ -1,6 +1,6 @@
 //! Instances whose start needs other services.
 
-use crate::log::{Log, run, run_for};
+use super::log::{Log, run, run_for};
 use policy::Outcome::{Success, Unavailable};
 use stormglass_cluster::MessageFact;
 
@@ -112,7 +112,7 @@ faults: [{at: 2050ms, for: 1s, crash: {service: log}}]
 #[test]
 fn a_start_that_outlasts_its_timeout_is_killed() {
     for (timeout, restarts, available) in [("3s", 3.0, 0.0), ("5s", 0.0, 1.0)] {
-        let found = crate::log::measure(&format!(
+        let found = super::log::measure(&format!(
             "
 run: {{duration: 30s}}
 services: {{s: {{startup: {{boot: 4s, timeout: {timeout}}}, endpoints: {{e: []}}}}}}

@@ -1,6 +1,6 @@
 //! The kind of failure that a handler returns.
 
-use crate::log::run;
+use super::log::run;
 use policy::Outcome::{Conflict, Error, Rejected, Timeout, Unavailable};
 
 #[test]

@@ -1,8 +1,8 @@
 //! The policies of a saga's steps, in the shop of `xa`: the first attempt is sent at 1, and takes 302 ms.
 
-use crate::log::Log;
-use crate::transactions::{ended, when};
-use crate::xa::shop;
+use super::log::Log;
+use super::transactions::{ended, when};
+use super::xa::shop;
 use stormglass_cluster::TransactionFact::{Compensated, Message};
 
 fn saga(work: &str, policy: &str, at: &str, fault: &str) -> Log {

@@ -1,6 +1,6 @@
 //! Stores: versions, and writes that conflict with each other.
 
-use crate::log::{Log, run};
+use super::log::{Log, run};
 use policy::Outcome::{Conflict, Error, Success, Unavailable};
 
 const UPDATE: &str = "[{read: rows.row}, {compute: 10ms}, {write: rows.row, if_unchanged: true}]";

@@ -1,6 +1,6 @@
 //! An instance is not its slot: a successor has its own address, and its own place.
 
-use crate::log::run_for;
+use super::log::run_for;
 use policy::Outcome::{Success, Unavailable};
 
 /// The outcomes of a request at 12 s and one at 110 s, if the only instance is replaced at 10 s.

@@ -1,6 +1,6 @@
 //! Tenants that share a service or a queue: shards, turns, and weights.
 
-use crate::log::{Log, assert_agrees, measure, run};
+use super::log::{Log, assert_agrees, measure, run};
 use policy::Outcome::{Rejected, Success};
 use stormglass_cluster::MessageFact::Acknowledged;
 

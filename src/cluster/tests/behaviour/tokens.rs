@@ -1,6 +1,6 @@
 //! Rate limits at which a request takes several tokens.
 
-use crate::log::{Log, run};
+use super::log::{Log, run};
 
 /// `limit` is at the server; `own` are the layers of the caller.
 fn limited(limit: &str, own: &str, arrivals: &str, rest: &str) -> Log {

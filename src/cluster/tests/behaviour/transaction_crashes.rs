@@ -1,8 +1,8 @@
 //! Random transactions under crashes, pauses, failovers and lost messages: the checkers find nothing, every
 //! transaction ends once the faults have, and no order is half done.
 
-use crate::log::run_for;
-use crate::orders::states;
+use super::log::run_for;
+use super::orders::states;
 use proptest::prelude::*;
 use proptest::sample::select;
 use stormglass_cluster::OrderState::{Compensated, Confirmed, Refused, Unacknowledged};

@@ -5,7 +5,7 @@
 //! `money` at 2. Their work takes 5 and 3 ms, so that they vote at 7 and 5, and the votes reach `order` at 8
 //! and 6. It decides at 8, and the others know at 9.
 
-use crate::log::{Log, run};
+use super::log::{Log, run};
 use clock::Duration;
 use policy::Outcome::{Aborted, Success, Unavailable};
 use stormglass_cluster::TransactionFact;

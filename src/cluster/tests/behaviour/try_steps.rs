@@ -1,6 +1,6 @@
 //! Steps with a time limit or a fallback, and calls to all instances.
 
-use crate::log::run;
+use super::log::run;
 use policy::Outcome::{self, Degraded, Error, Success};
 
 fn calls(settings: &str, steps: &str, times: &str) -> Vec<(f64, f64, Outcome)> {

@@ -1,6 +1,6 @@
 //! Variables, and the `pause` step.
 
-use crate::log::run;
+use super::log::run;
 
 /// The milliseconds that requests take, in the order of their arrivals. Two instances get them in turn.
 fn times(variable: &str, steps: &str, arrivals: &str, faults: &str) -> Vec<f64> {

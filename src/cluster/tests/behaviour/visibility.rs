@@ -1,6 +1,6 @@
 //! The visibility timeout of SQS, which is 30 s, with handlers that take longer.
 
-use crate::log::{Log, run_for};
+use super::log::{Log, run_for};
 use stormglass_cluster::MessageFact::{self, Acknowledged, DeadLettered, Delivered, Duplicate};
 
 const SQS: &str = "preset: sqs";

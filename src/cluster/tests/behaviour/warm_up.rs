@@ -1,6 +1,6 @@
 //! New instances: their work takes longer at first, and balancers send them fewer requests.
 
-use crate::log::run_for;
+use super::log::run_for;
 use policy::Outcome::Success;
 
 #[test]

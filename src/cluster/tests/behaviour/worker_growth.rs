@@ -1,6 +1,6 @@
 //! Workers that are added one by one.
 
-use crate::log::run;
+use super::log::run;
 
 /// When requests of 250 ms end. Four arrive at 10 ms, and two at 2,010 ms.
 fn ends(growth: &str, faults: &str) -> Vec<f64> {

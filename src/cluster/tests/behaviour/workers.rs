@@ -1,6 +1,6 @@
 //! Workers, queues and shared cores.
 
-use crate::log::run;
+use super::log::run;
 use policy::Outcome::{Rejected, Success};
 
 fn calling(threading: &str) -> String {

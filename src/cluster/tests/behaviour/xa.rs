@@ -3,8 +3,8 @@
 //! A message takes 1 ms. A request that is sent at 0 reaches `order` at 1. In XA, `stock` works from 2 to 202, and `money`
 //! from 204 to 504. They vote at 506 and 508; `order` decides at 509, and they commit at 510 and 512.
 
-use crate::log::{Log, run_for};
-use crate::transactions::{ended, in_doubt, locked, when};
+use super::log::{Log, run_for};
+use super::transactions::{ended, in_doubt, locked, when};
 use stormglass_cluster::TransactionFact::{Compensated, Conflict, LockTimeout, Prepared};
 
 pub(crate) fn shop(transaction: &str, at: &str, rest: &str) -> Log {

@@ -2,10 +2,10 @@
 
 use super::Generator;
 use super::stretch::stretched;
-use crate::check::read_or_report;
-use crate::schema::{Record, records};
-use crate::templates::{applies, filled};
-use crate::tree::{flow, names, parse, patch, text_of};
+use crate::random::check::read_or_report;
+use crate::random::schema::{Record, records};
+use crate::random::templates::{applies, filled};
+use crate::random::tree::{flow, names, parse, patch, text_of};
 use serde_json::Value;
 use std::sync::LazyLock;
 
