@@ -299,7 +299,8 @@ fn check(shop: &Shop) -> Result<(), String> {
 }
 
 proptest! {
-    #![proptest_config(super::seeded_cases())]
+    // A smaller seed gives no simpler shop.
+    #![proptest_config(ProptestConfig { max_shrink_iters: 0, ..super::seeds::proptest_config(75) })]
 
     #[test]
     fn the_ledger_agrees_with_the_bank(seed in any::<u64>()) {

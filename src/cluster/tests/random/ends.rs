@@ -1,13 +1,19 @@
 //! Two laws about where runs end, on seeded models.
 
 use super::check::read;
-use super::laws::for_each_model;
+use super::seeds::{for_each_model, seed_count};
 use clock::Duration;
 use fastrand::Rng;
 use model::{Model, Warmup};
 use study::objectives::Verdict;
 use study::record::{Entry, RunRecord};
 use study::{Options, Progress};
+
+/// Fewer models would hardly have each kind of arrivals with and without faults.
+const MIN_STEADY_MODELS: u32 = 8;
+
+/// A steady model runs for 40 minutes, and costs as much as this many seeds of another law.
+const SEEDS_PER_STEADY_MODEL: u32 = 4;
 
 fn run(model: &Model, warmup: Duration, duration: Duration, replications: u32) -> RunRecord {
     let mut model = model.clone();
@@ -81,8 +87,9 @@ faults: [{faults}]
 
 #[test]
 fn cutting_the_same_time_into_other_runs_changes_no_verdict_except_to_unclear() {
+    let models = MIN_STEADY_MODELS.max(seed_count() / SEEDS_PER_STEADY_MODEL);
     let mut clear_pairs = 0;
-    for seed in 0..40 {
+    for seed in 0..u64::from(models) {
         let text = steady_model(&mut Rng::with_seed(seed));
         let model = read(&text).unwrap().model;
         let [few, many] = [4, 120].map(|count| {
@@ -101,7 +108,8 @@ fn cutting_the_same_time_into_other_runs_changes_no_verdict_except_to_unclear() 
         }
     }
     assert!(
-        clear_pairs >= 40,
-        "only {clear_pairs} of 80 pairs are clear"
+        clear_pairs >= models,
+        "only {clear_pairs} of {} pairs are clear",
+        2 * models
     );
 }

@@ -2,8 +2,9 @@
 //!
 //! A layer that answers earlier also changes the load. So each law puts it where nothing waits for the response.
 
-use super::laws::{for_each_model, run_of};
+use super::laws::run_of;
 use super::rewritings::{open_workload, side_by_side, with_first_step, with_outer_layers};
+use super::seeds::{Check, for_each_model};
 use super::tree::{flow, names, parse, patched, text_of};
 use serde_json::Value;
 use study::record::RunRecord;
@@ -16,7 +17,7 @@ fn is_not_lower(
     name: &str,
     ways: &[Value; 2],
     measure: impl Fn(&RunRecord) -> Option<f64>,
-) -> Option<Result<(), String>> {
+) -> Check {
     // An automatic warm-up would count other requests in each.
     let texts = ways
         .each_ref()

@@ -3,7 +3,7 @@
 
 use super::check::read;
 use super::history::{first_difference, model_of, results, with_faults};
-use super::laws::for_each_model;
+use super::seeds::for_each_model_and_row;
 use clock::Instant;
 use model::{Model, Service};
 
@@ -102,11 +102,11 @@ fn with_layer(text: &str, layer: &str) -> Option<String> {
 
 #[test]
 fn something_idle_changes_nothing() {
-    for_each_model(|text, rng| {
+    for_each_model_and_row(&ADDITIONS, |text, rng, additions| {
         let model = model_of(text);
         let end = Instant::ZERO + model.run.duration;
         let without = results(&model, end);
-        let mut additions = ADDITIONS;
+        let mut additions = additions.to_vec();
         rng.shuffle(&mut additions);
         let valid = additions.into_iter().filter_map(|(name, add)| {
             let text = add(text, &model, rng.choice(&model.services)?)?;

@@ -168,27 +168,24 @@ fn facts(model: &Model) -> Option<Facts> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig {
-        failure_persistence: None,
-        max_shrink_iters: 10_000,
-        ..ProptestConfig::with_cases(200)
-    })]
+    #![proptest_config(super::seeds::proptest_config(60))]
 
     #[test]
     fn an_inert_layer_changes_nothing(bytes in prop::collection::vec(any::<u8>(), 0..400)) {
         let text = generator::model(&bytes);
         let model = read(&text).map_err(TestCaseError::fail)?.model;
         let model = made_plain(model);
-        if let (Some(plain), Some(guarded)) = (facts(&model), facts(&with_inert_layers(&model))) {
-            let differ = plain.0.iter().zip(&guarded.0).position(|(a, b)| a != b);
-            let at = differ.unwrap_or(plain.0.len().min(guarded.0.len()));
-            prop_assert!(
-                plain == guarded,
-                "fact {at} of {}: {:?} and {:?}\n{text}",
-                plain.0.len(),
-                plain.0.get(at),
-                guarded.0.get(at)
-            );
-        }
+        let (Some(plain), Some(guarded)) = (facts(&model), facts(&with_inert_layers(&model))) else {
+            return Err(TestCaseError::reject("a run has reached a limit"));
+        };
+        let differ = plain.0.iter().zip(&guarded.0).position(|(a, b)| a != b);
+        let at = differ.unwrap_or(plain.0.len().min(guarded.0.len()));
+        prop_assert!(
+            plain == guarded,
+            "fact {at} of {}: {:?} and {:?}\n{text}",
+            plain.0.len(),
+            plain.0.get(at),
+            guarded.0.get(at)
+        );
     }
 }

@@ -1,7 +1,7 @@
 //! The generator writes the whole language, so the laws also hold for a key that is added later.
 
-use super::laws::{SEEDS, model};
 use super::schema::{vocabulary_of, vocabulary_without};
+use super::seeds::{MANY_SEEDS, model};
 use super::tree::parse;
 use rayon::prelude::*;
 
@@ -21,7 +21,7 @@ const MAX_MODELS_PER_SEED: u64 = 20;
 fn the_generator_writes_every_key_and_every_word_of_the_schema() {
     let mut missing = vocabulary_without(&LEFT_OUT);
     for number in 0..MAX_MODELS_PER_SEED {
-        let seeds = SEEDS.into_par_iter();
+        let seeds = MANY_SEEDS.into_par_iter();
         let written = seeds.flat_map(|seed| vocabulary_of(&parse(&model(seed, number))));
         for used in written.collect::<Vec<_>>() {
             missing.remove(&used);

@@ -1,33 +1,13 @@
 //! Two laws, on seeded models that combine all features: every run ends without a violation, and no figure of its
 //! result is impossible.
-//!
-//! `STORMGLASS_RANDOM_SEEDS=0..10000` runs other seeds, and `STORMGLASS_RANDOM_SHRINK=1` shrinks each model that fails.
 
 use super::check::read;
-use super::generator;
-use super::tree::{parse, shrunk, text_of};
-use fastrand::Rng;
+use super::seeds::{MANY_SEEDS, for_each_model, model};
 use model::Model;
-use rayon::prelude::*;
 use serde_json::Value;
-use std::collections::BTreeMap;
-use std::ops::Range;
-use std::panic::{AssertUnwindSafe, catch_unwind};
-use std::sync::{Arc, Mutex, OnceLock};
 use stormglass_cluster::Limits;
 use study::record::RunRecord;
 use study::{Options, Progress, Unit};
-
-pub(crate) const SEEDS: Range<u64> = 0..150;
-
-/// Seeds beyond those whose models have shown a fault.
-const ONCE_FAILED: [u64; 6] = [162, 846, 1157, 1245, 1382, 1402];
-
-/// A law that applies to none of so many models checks nothing.
-const MAX_TRIES: u64 = 200;
-
-/// More than the generator reads for any model.
-const BYTES: usize = 4_000;
 
 /// A model has a few hundred requests, so a run that reaches one of these limits would not end.
 const LIMITS: Limits = Limits {
@@ -170,66 +150,6 @@ pub(crate) fn run_of(text: &str) -> Option<RunRecord> {
     Some(study::run(&model, &Options::default(), &Progress::new()).unwrap())
 }
 
-/// One of the models of a seed. All tests share them, because it takes as long to generate one as to run it.
-pub(crate) fn model(seed: u64, number: u64) -> String {
-    static MODELS: Mutex<BTreeMap<u64, Arc<OnceLock<String>>>> = Mutex::new(BTreeMap::new());
-    let key = seed + (number << 32);
-    let own = Arc::clone(MODELS.lock().unwrap().entry(key).or_default());
-    let text = own.get_or_init(|| {
-        let mut bytes = [0; BYTES];
-        Rng::with_seed(key).fill(&mut bytes);
-        generator::bounded_model(&bytes)
-    });
-    text.clone()
-}
-
-/// Checks a law on one model for each seed. Where the law returns `None`, it does not apply, and gets another model.
-pub(crate) fn for_each_model(law: impl Fn(&str, &mut Rng) -> Option<Result<(), String>> + Sync) {
-    let failed = seeds().into_par_iter().filter_map(|seed| {
-        let check = |text: &str, number: u64| {
-            let rng = &mut Rng::with_seed(!(seed + (number << 32)));
-            let result = catch_unwind(AssertUnwindSafe(|| law(text, rng)));
-            result.unwrap_or_else(|_| Some(Err(format!("it panics\n{text}"))))
-        };
-        let mut results =
-            (0..MAX_TRIES).map(|number| Some((number, check(&model(seed, number), number)?)));
-        let (number, result) = results
-            .find_map(|it| it)
-            .expect("the law applies to some model");
-        let mut wrong = result.err()?;
-        if std::env::var_os("STORMGLASS_RANDOM_SHRINK").is_some() {
-            let panics = wrong.starts_with("it panics");
-            let small = shrunk(parse(&model(seed, number)), |model| {
-                let text = text_of(model);
-                let wrong = check(&text, number).and_then(Result::err);
-                wrong.is_some_and(|it| it.starts_with("it panics") == panics && read(&text).is_ok())
-            });
-            wrong = check(&text_of(&small), number)?.err()?;
-        }
-        Some(format!("seed {seed}: {wrong}--- end"))
-    });
-    let failed: Vec<String> = failed.collect();
-    assert!(
-        failed.is_empty(),
-        "{} seeds fail:\n{}",
-        failed.len(),
-        failed.join("\n")
-    );
-}
-
-fn seeds() -> Vec<u64> {
-    let Ok(text) = std::env::var("STORMGLASS_RANDOM_SEEDS") else {
-        return SEEDS.chain(ONCE_FAILED).collect();
-    };
-    let seeds = match text.split_once("..") {
-        Some((first, end)) => first
-            .parse()
-            .and_then(|first| Ok(Vec::from_iter(first..end.parse()?))),
-        None => text.split(',').map(str::parse).collect(),
-    };
-    seeds.expect("STORMGLASS_RANDOM_SEEDS is a range such as 0..10000, or a list such as 3,17")
-}
-
 #[test]
 fn every_run_ends_and_no_figure_is_impossible() {
     for_each_model(|text, _| {
@@ -258,7 +178,7 @@ fn any_two_features_meet_in_some_model() {
         "pushes:",
         "faults:",
     ];
-    let models = Vec::from_iter(SEEDS.map(|seed| model(seed, 0)));
+    let models = Vec::from_iter(MANY_SEEDS.map(|seed| model(seed, 0)));
     for (one, other) in features
         .iter()
         .flat_map(|one| features.map(|other| (one, other)))

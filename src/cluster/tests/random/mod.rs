@@ -17,6 +17,7 @@ mod outside;
 mod partitions;
 mod rewritings;
 mod schema;
+mod seeds;
 mod simple;
 mod spans;
 mod templates;
@@ -33,16 +34,6 @@ const LIMITS: Limits = Limits {
     steps_at_one_instant: 20_000,
     events: 50_000,
 };
-
-/// For tests that draw a model from a seed, which cannot shrink. `PROPTEST_CASES` sets another number of models.
-fn seeded_cases() -> ProptestConfig {
-    ProptestConfig {
-        failure_persistence: None,
-        max_shrink_iters: 0,
-        cases: std::env::var("PROPTEST_CASES").map_or(150, |cases| cases.parse().unwrap()),
-        ..ProptestConfig::default()
-    }
-}
 
 fn holds(bytes: &[u8], limits: &Limits) -> Result<(), TestCaseError> {
     holds_for(&generator::model(bytes), limits)
@@ -61,11 +52,7 @@ fn holds_for(text: &str, limits: &Limits) -> Result<(), TestCaseError> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig {
-        failure_persistence: None,
-        max_shrink_iters: 10_000,
-        ..ProptestConfig::with_cases(200)
-    })]
+    #![proptest_config(seeds::proptest_config(40))]
 
     #[test]
     fn calls_end_once_and_all_counts_agree(bytes in prop::collection::vec(any::<u8>(), 0..500)) {
@@ -86,7 +73,7 @@ proptest! {
 /// The inputs above are too short to reach most options of the generator.
 #[test]
 fn calls_end_once_and_all_counts_agree_with_every_key() {
-    laws::for_each_model(|text, _| Some(holds_for(text, &LIMITS).map_err(|it| it.to_string())));
+    seeds::for_each_model(|text, _| Some(holds_for(text, &LIMITS).map_err(|it| it.to_string())));
 }
 
 #[test]

@@ -2,8 +2,8 @@
 //! that is paused or gone sends nothing.
 
 use super::history::{Deed, What, deeds, first_difference, model_of, with_faults};
-use super::laws::for_each_model;
 use super::outside::Outside;
+use super::seeds::{for_each_model, for_each_model_and_row};
 use clock::{Duration, Instant};
 use model::Model;
 
@@ -74,11 +74,11 @@ fn end_of(model: &Model) -> Instant {
 
 #[test]
 fn what_happens_behind_a_partition_changes_nothing_on_this_side() {
-    for_each_model(|text, rng| {
+    for_each_model_and_row(&HIDDEN_FAULTS, |text, rng, kinds| {
         let model = model_of(text);
         let places = hiding_places(&model);
         let hidden = rng.choice(places)?;
-        let kind = HIDDEN_FAULTS[rng.usize(..HIDDEN_FAULTS.len())];
+        let kind = kinds[rng.usize(..kinds.len())];
         let soon = CUT.saturating_add(Duration::from_nanos(rng.u64(1..60_000_000)));
         let [never, faulty] = [Duration::from_secs(3600), soon].map(|at| {
             with_faults(

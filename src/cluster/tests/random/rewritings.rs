@@ -4,8 +4,9 @@
 
 use super::check::{read, read_or_report};
 use super::history::{Deed, What, first_difference_beyond, results, with_faults};
-use super::laws::{for_each_model, run_of};
+use super::laws::run_of;
 use super::schema::records;
+use super::seeds::{Check, for_each_model, for_each_model_and_row};
 use super::templates::{applies, filled};
 use super::tree::{flow, names, parse, patch, patched, text_of};
 use clock::{Duration, Instant};
@@ -39,11 +40,8 @@ const JITTER: &str = "{at: 0s, latency: {add: {uniform: {low: 1ns, high: 50us}}}
 /// Work on shared cores ends at a whole nanosecond, and these errors add up along a chain of requests.
 const MAX_ROUNDING_ERROR: Duration = Duration::from_nanos(20);
 
-/// `None` if one of the two is no valid model.
-type Comparison = Option<Result<(), String>>;
-
-/// Compares the deeds that both ways must have in common.
-fn same(name: &str, ways: &[Value; 2], counts: impl Fn(&Deed) -> bool) -> Comparison {
+/// Compares the deeds that both ways must have in common. `None` if one of the two is no valid model.
+fn same(name: &str, ways: &[Value; 2], counts: impl Fn(&Deed) -> bool) -> Check {
     let texts = ways
         .each_ref()
         .map(|way| with_faults(&text_of(way), &[JITTER.into()]));
@@ -245,7 +243,7 @@ fn cores_that_are_never_short_change_nothing() {
 
 #[test]
 fn a_step_around_another_that_adds_nothing_is_that_step() {
-    for_each_model(|text, rng| {
+    for_each_model_and_row(&SAME_STEPS, |text, rng, steps| {
         let model = parse(text);
         let workload = rng.choice(names(&model["workloads"]))?;
         let pool = format!(
@@ -253,7 +251,8 @@ fn a_step_around_another_that_adds_nothing_is_that_step() {
             service_of(&model, &workload)
         );
         let changes = format!("{{variables+: {{three: {{start: 3}}}}, services+: {{{pool}}}}}");
-        let (model, step) = (patched(&model, &changes), rng.choice(SAME_STEPS)?);
+        let model = patched(&model, &changes);
+        let step = rng.choice(steps)?;
         let ways = [[1, 0], [0, 1]].map(|[plain, other]| {
             let both = format!(
                 "{{weight: {plain}, steps: [compute: 3ms]}}, {{weight: {other}, steps: [{step}]}}"
@@ -316,10 +315,11 @@ fn a_default_that_is_stated_changes_nothing() {
 
 #[test]
 fn synonyms_give_the_same_result() {
-    for_each_model(|text, rng| {
+    let table = Vec::from_iter(SYNONYMS.as_object().unwrap());
+    for_each_model_and_row(&table, |text, rng, synonyms| {
         let model = parse(text);
         let mut records = records(&model);
-        let mut synonyms = Vec::from_iter(SYNONYMS.as_object()?);
+        let mut synonyms = synonyms.to_vec();
         rng.shuffle(&mut synonyms);
         rng.shuffle(&mut records);
         let comparisons = synonyms.into_iter().filter_map(|(name, template)| {

@@ -94,7 +94,7 @@ services:
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(100) })]
+    #![proptest_config(super::seeds::proptest_config(40))]
 
     #[test]
     fn all_paths_give_the_same_run(choices in prop::collection::vec(0..420_usize, 40), is_compact: bool) {
