@@ -70,14 +70,22 @@ fn no_password_in_an_address_is_shown() {
 
 #[test]
 fn a_known_host_is_found_behind_any_password() {
-    for password in passwords() {
-        let variable =
-            format!("env: [{{name: DB_URL, value: 'postgres://app:{password}@db:5432/shop'}}]");
-        let (model, _) = imported(&[(
-            "k8s.yaml",
-            &(single("web", 1, &variable) + &single("db", 1, "")),
-        )]);
-        assert!(model.contains("call: db."), "{password}:\n{model}");
+    // Each password leads to a database of its own.
+    let mut variables = Vec::new();
+    let mut databases = String::new();
+    for (at, password) in passwords().enumerate() {
+        variables.push(format!(
+            "{{name: N{at}_DB_URL, value: 'postgres://app:{password}@db{at}:5432/shop'}}"
+        ));
+        databases += &single(&format!("db{at}"), 1, "");
+    }
+    let web = single("web", 1, &format!("env: [{}]", variables.join(", ")));
+    let (model, _) = imported(&[("k8s.yaml", &(web + &databases))]);
+    for (at, password) in passwords().enumerate() {
+        assert!(
+            model.contains(&format!("call: db{at}.")),
+            "{password}:\n{model}"
+        );
     }
     let doubtful = single(
         "web",

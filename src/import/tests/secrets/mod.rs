@@ -32,13 +32,22 @@ fn said(files: &[(&str, &str)]) -> String {
 
 /// The first line that has a piece of the secret, in any case and with any punctuation.
 fn leak<'a>(said: &'a str, secret: &str) -> Option<&'a str> {
-    let letters = |text: &str| {
-        text.to_lowercase()
-            .replace(|c: char| !c.is_ascii_alphanumeric(), "")
-    };
     let secret = letters(secret);
+    // A piece can only begin with one of these pairs, which spares nearly all comparisons.
+    let mut is_start = vec![[false; 256]; 256];
+    for piece in secret.windows(PIECE) {
+        is_start[piece[0] as usize][piece[1] as usize] = true;
+    }
     said.lines().find(|line| {
-        let line = letters(line);
-        (PIECE..=secret.len()).any(|end| line.contains(&secret[end - PIECE..end]))
+        letters(line).windows(PIECE).any(|own| {
+            is_start[own[0] as usize][own[1] as usize]
+                && secret.windows(PIECE).any(|piece| piece == own)
+        })
     })
+}
+
+fn letters(text: &str) -> Vec<u8> {
+    let mut letters = text.to_lowercase().into_bytes();
+    letters.retain(u8::is_ascii_alphanumeric);
+    letters
 }
