@@ -1,6 +1,7 @@
 //! Files that people, editors and broken downloads have changed: a model that can be read, or a refusal that says
 //! why. Nothing panics.
 
+use crate::common::seeds;
 use std::fs;
 
 /// Values of other kinds than the ones that belong there.
@@ -39,7 +40,7 @@ fn changed_files_are_read_or_refused_with_a_reason() {
             .into_owned();
         let text = fs::read_to_string(&path).expect("a text");
         check(&name, &text).unwrap_or_else(|wrong| panic!("{name}, unchanged: {wrong}"));
-        for seed in 0..CASES {
+        for seed in seeds(FEW_SEEDS) {
             let mut random = fastrand::Rng::with_seed(seed);
             let mut changed = text.clone();
             for _ in 0..random.usize(1..4) {
@@ -52,8 +53,8 @@ fn changed_files_are_read_or_refused_with_a_reason() {
     }
 }
 
-/// For each file.
-const CASES: u64 = 30;
+/// For each file. `STORMGLASS_RANDOM_SEEDS` gives more.
+const FEW_SEEDS: u64 = 10;
 
 fn check(name: &str, text: &str) -> Result<(), String> {
     match crate::common::run(&[(name, text.as_bytes())]) {

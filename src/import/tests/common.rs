@@ -68,6 +68,20 @@ fn keep_as_seed(files: &[(&str, &[u8])]) {
     }
 }
 
+/// The seeds of a random test: so many, or those of `STORMGLASS_RANDOM_SEEDS`.
+pub(crate) fn seeds(few: u64) -> Vec<u64> {
+    const USAGE: &str =
+        "STORMGLASS_RANDOM_SEEDS is a range such as 0..10000, or a list such as 3,17";
+    let number = |text: &str| text.parse::<u64>().expect(USAGE);
+    let Ok(text) = std::env::var("STORMGLASS_RANDOM_SEEDS") else {
+        return (0..few).collect();
+    };
+    match text.split_once("..") {
+        Some((first, end)) => (number(first)..number(end)).collect(),
+        None => text.split(',').map(number).collect(),
+    }
+}
+
 /// Fails unless each of these parts is in a text.
 #[track_caller]
 pub(crate) fn has(text: &str, parts: &[&str]) {

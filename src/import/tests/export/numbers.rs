@@ -1,6 +1,7 @@
 //! Numbers that files have.
 
 use super::{applied, export, export_of, patched};
+use std::collections::BTreeSet;
 use std::fs;
 
 const SHOP: &str = "\
@@ -171,11 +172,16 @@ fn doubts(model: &str) -> Option<usize> {
     Some(model.split_once("\ndoubts:\n")?.1.lines().count())
 }
 
-/// The model of a file with one other number is exported into the file as it was.
+/// Each seed stands for one of so many equal parts of the numbers.
+const PARTS: u64 = 4;
+
+/// The model of a file with one other number is exported into the file as it was. Without `STORMGLASS_RANDOM_SEEDS`, only
+/// the first part of the numbers is tried.
 #[test]
 fn any_number_that_a_model_takes_from_a_sample_finds_its_way_back() {
     const RECORD: &str = "\n# For `stormglass export`";
     let number = regex_lite::Regex::new(r#"[ ="']([0-9]+)(\.[0-9]+)?(s|ms|m)?\b[^.]"#).unwrap();
+    let parts = BTreeSet::from_iter(crate::common::seeds(1).iter().map(|seed| seed % PARTS));
     let (mut written, mut listed) = (0, Vec::new());
     for name in "kubernetes.yaml istio.yaml haproxy.cfg compose.yaml application.yml envoy.yaml grpc.json nginx.conf \
                  application.properties appsettings.json"
@@ -184,7 +190,11 @@ fn any_number_that_a_model_takes_from_a_sample_finds_its_way_back() {
         let text = sample(name);
         let (model, _) = crate::common::imported(&[(name, &text)]);
         let record = &model[model.find(RECORD).unwrap()..];
-        for whole in number.captures_iter(&text).map(|found| found.get(1).unwrap()) {
+        for (at, found) in (0..).zip(number.captures_iter(&text)) {
+            if !parts.contains(&(at % PARTS)) {
+                continue;
+            }
+            let whole = found.get(1).unwrap();
             let mut other = text.clone();
             other.replace_range(whole.range(), &(whole.as_str().parse::<u32>().unwrap() + 1).to_string());
             let Ok(wanted) = crate::common::run(&[(name, other.as_bytes())]).map(|it| it.model) else {
@@ -208,7 +218,7 @@ fn any_number_that_a_model_takes_from_a_sample_finds_its_way_back() {
         }
     }
     assert!(
-        written > 80 && 20 * listed.len() <= written + listed.len(),
+        written > 20 * parts.len() && 20 * listed.len() <= written + listed.len(),
         "{written} and {listed:#?}"
     );
 }

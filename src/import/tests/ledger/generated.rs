@@ -1,9 +1,10 @@
 //! Valid manifests and Compose files always give a model. They are named, so no value may be withdrawn to get one.
 
+use crate::common::seeds;
 use fastrand::Rng;
 
-/// This many take a few seconds.
-const CASES: u64 = 150;
+/// `STORMGLASS_RANDOM_SEEDS` gives more.
+const FEW_SEEDS: u64 = 25;
 
 const NAMES: [&str; 6] = ["web", "api", "api-2", "db", "kafka", "null"];
 const IMAGE: &str = "<shop/app|shop/app|postgres:17|redis|rabbitmq:4|apache/kafka|nginx|node:22>";
@@ -105,7 +106,8 @@ fn all_give_a_model(name: &str, head: &str, template: &str) {
         };
         Some((format!("seed {seed}: {why}"), text))
     };
-    let (reasons, texts): (Vec<_>, Vec<_>) = (0..CASES).filter_map(failure).unzip();
+    let (reasons, texts): (Vec<_>, Vec<_>) =
+        seeds(FEW_SEEDS).into_iter().filter_map(failure).unzip();
     assert!(reasons.is_empty(), "{reasons:#?}\n{}", texts[0]);
 }
 

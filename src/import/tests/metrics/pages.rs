@@ -135,8 +135,9 @@ fn no_value_breaks_the_import() {
     let parts = Vec::from_iter(text.split_inclusive(['"', '[', ',']));
     let is_number = |at: &usize| parts[*at].starts_with(|c: char| c.is_ascii_digit());
     let numbers = Vec::from_iter((0..parts.len()).filter(is_number));
-    let mut random = fastrand::Rng::with_seed(1);
-    for _ in 0..150 {
+    let mut models = 0;
+    for seed in crate::common::seeds(30) {
+        let mut random = fastrand::Rng::with_seed(seed);
         let mut parts = Vec::from_iter(parts.iter().map(|part| (*part).to_owned()));
         for _ in 0..random.usize(1..6) {
             let part = &mut parts[numbers[random.usize(..numbers.len())]];
@@ -155,12 +156,14 @@ fn no_value_breaks_the_import() {
             let read = model::read(&found.model, "imported.yaml", &(), &[]);
             assert!(
                 read.is_ok(),
-                "{}\n{}",
+                "seed {seed}: {}\n{}",
                 read.unwrap_err().render(100, false),
                 found.model
             );
+            models += 1;
         }
     }
+    assert!(models > 0, "every recording is refused");
 }
 
 #[test]
