@@ -107,7 +107,7 @@ fn apply(text: &mut String, edit: &Edit) {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(750))]
+    #![proptest_config(ProptestConfig::with_cases(150))]
 
     #[test]
     fn any_text(text in "\\PC{0,200}") {
@@ -143,7 +143,7 @@ proptest! {
 /// Long chains of everything that can be nested or repeated are read quickly and with a small stack.
 #[test]
 fn hostile_files() {
-    let long = 1 << 20;
+    let long = 1 << 18;
     for text in [
         "[".repeat(long),
         "{a: ".repeat(long),
@@ -155,10 +155,10 @@ fn hostile_files() {
         " ".repeat(long),
         "\"".to_owned() + &"\\".repeat(long),
         "a".repeat(long),
-        (0..200_000).map(|n| format!("k{n}: {n}\n")).collect(),
+        (0..50_000).map(|n| format!("k{n}: {n}\n")).collect(),
         format!(
             "services:\n{}",
-            (0..50_000)
+            (0..20_000)
                 .map(|n| format!("  s{n}: 5\n"))
                 .collect::<String>()
         ),

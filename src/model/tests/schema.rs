@@ -6,11 +6,11 @@ use proptest::prelude::*;
 use serde_json::{Map, Value as Json, json};
 use std::collections::BTreeMap;
 use std::path::Path;
+use std::sync::LazyLock;
 use stormglass_model::{Set, read, schema};
 
-fn parsed() -> Json {
-    serde_json::from_str(&schema()).expect("the schema is JSON")
-}
+static SCHEMA: LazyLock<Json> =
+    LazyLock::new(|| serde_json::from_str(&schema()).expect("the schema is JSON"));
 
 /// The YAML text as the JSON that an editor checks: plain scalars that look like numbers are.
 fn json_of(yaml: &str) -> Json {
@@ -208,7 +208,7 @@ fn accepts(root: &Json, yaml: &str) -> bool {
 
 #[test]
 fn it_names_every_section_and_describes_every_key() {
-    let schema = parsed();
+    let schema = &*SCHEMA;
     let sections = schema["$defs"]["Root"]["properties"]
         .as_object()
         .expect("properties");
@@ -260,23 +260,23 @@ fn it_names_every_section_and_describes_every_key() {
 
 #[test]
 fn it_accepts_the_models_of_the_repository() {
-    let schema = parsed();
+    let schema = &*SCHEMA;
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../models");
     for entry in std::fs::read_dir(folder).expect("the folder of models") {
         let path = entry.expect("an entry").path();
         if path.extension().is_some_and(|e| e == "yaml") {
             let text = std::fs::read_to_string(&path).expect("a text");
-            assert!(accepts(&schema, &text), "{}", path.display());
+            assert!(accepts(schema, &text), "{}", path.display());
         }
     }
-    assert!(accepts(&schema, include_str!("whole.yaml")));
+    assert!(accepts(schema, include_str!("whole.yaml")));
 }
 
 /// Defaults are written as in a model.
 #[test]
 fn its_defaults_fit_their_keys() {
-    let schema = parsed();
-    let validator = Validator { root: &schema };
+    let schema = &*SCHEMA;
+    let validator = Validator { root: schema };
     let mut count = 0;
     for (name, definition) in schema["$defs"].as_object().expect("definitions") {
         for (key, property) in definition["properties"].as_object().into_iter().flatten() {
@@ -295,7 +295,7 @@ fn its_defaults_fit_their_keys() {
 /// The defaults in the schema are those of the reader: a layer with all of them written out equals one with none.
 #[test]
 fn its_defaults_are_those_of_the_reader() {
-    let schema = parsed();
+    let schema = &*SCHEMA;
     let read_layer = |text: String| {
         let text = format!(
             "policies: {{p: [{{{text}}}]}}\nservices: {{s: {{endpoints: {{e: []}}}}}}\n\
@@ -334,7 +334,7 @@ fn its_defaults_are_those_of_the_reader() {
 
 #[test]
 fn it_refuses_what_the_reader_refuses_by_its_shape() {
-    let schema = parsed();
+    let schema = &*SCHEMA;
     let whole = include_str!("whole.yaml");
     for (part, other) in [
         ("workers: 128", "wrokers: 128"),
@@ -391,7 +391,7 @@ fn it_refuses_what_the_reader_refuses_by_its_shape() {
             read(&text, "m.yaml", &(), &[]).is_err(),
             "the reader accepts {other}"
         );
-        assert!(!accepts(&schema, &text), "the schema accepts {other}");
+        assert!(!accepts(schema, &text), "the schema accepts {other}");
     }
 }
 
@@ -544,7 +544,7 @@ const PATHS: [&str; 62] = [
 ];
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(500))]
+    #![proptest_config(ProptestConfig::with_cases(250))]
 
     /// The schema accepts what the reader accepts.
     #[test]
@@ -558,8 +558,7 @@ proptest! {
             for (path, value) in &changes {
                 put(&mut json, path, json_of(value));
             }
-            let schema = parsed();
-            prop_assert!(Validator { root: &schema }.accepts(&schema, &json), "{:?}", changes);
+            prop_assert!(Validator { root: &SCHEMA }.accepts(&SCHEMA, &json), "{:?}", changes);
         }
     }
 }

@@ -3,6 +3,19 @@
 use super::{around_layers, around_service, around_source, around_steps, complaint, model};
 use stormglass_model::{Distribution, Step, Warmup, load};
 
+/// A model with so many steps. Equal branches count as if each were written out, and are much quicker to read.
+fn with_steps(count: usize) -> String {
+    const PER_BRANCH: usize = 100;
+    const STEP: &str = "{fail: 0}, ";
+    // `parallel` is a step itself.
+    let times = (count - 1) / PER_BRANCH;
+    let branch = STEP.repeat(PER_BRANCH);
+    let rest = STEP.repeat(count - 1 - times * PER_BRANCH);
+    around_steps(&format!(
+        "[{{parallel: {{times: {times}, steps: [{branch}]}}}}, {rest}]"
+    ))
+}
+
 #[test]
 fn sizes_are_limited() {
     let nested = |depth: usize| {
@@ -11,9 +24,8 @@ fn sizes_are_limited() {
     };
     model(&nested(32));
     assert!(complaint(&nested(33)).contains("nested more than 32 deep"));
-    let many = |count: usize| around_steps(&format!("[{}]", "{fail: 0}, ".repeat(count)));
-    model(&many(100_000));
-    assert!(complaint(&many(100_001)).contains("more than 100000 steps"));
+    model(&with_steps(100_000));
+    assert!(complaint(&with_steps(100_001)).contains("more than 100000 steps"));
     assert!(
         complaint(&format!(
             "run: {{duration: 87601h}}\n{}",

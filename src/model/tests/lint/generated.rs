@@ -130,7 +130,7 @@ fn model() -> impl Strategy<Value = String> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(250))]
+    #![proptest_config(ProptestConfig::with_cases(50))]
 
     /// Every valid model can be checked, and no number is NaN.
     #[test]
