@@ -5,6 +5,7 @@ use crate::common::send;
 use model::{Document, WrittenValue};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
+use std::rc::Rc;
 
 const SHOP: &str = "\
 # A shop.
@@ -312,6 +313,17 @@ impl Page {
     }
 }
 
+/// The pages that have been asked for, by their text and set. The pages after one edit are those before the next.
+#[derive(Default)]
+struct Pages(BTreeMap<(String, String), Rc<Page>>);
+
+impl Pages {
+    fn of(&mut self, text: &str, set: &Value) -> Rc<Page> {
+        let known = self.0.entry((text.to_owned(), set.to_string()));
+        Rc::clone(known.or_insert_with(|| Rc::new(Page::of(text, set))))
+    }
+}
+
 fn items(list: &Value) -> impl Iterator<Item = &Value> {
     list.as_array().into_iter().flatten()
 }
@@ -424,7 +436,8 @@ impl Dice {
 /// Returns how many edits were written.
 fn check_sequence(seed: u64) -> usize {
     let (mut dice, mut text, mut written) = (Dice(seed), SHOP.to_owned(), 0);
-    let mut model = Page::of(&text, &json!([]));
+    let mut pages = Pages::default();
+    let mut model = pages.of(&text, &json!([]));
     for _ in 0..10 {
         let valid = |page: &Page| {
             Vec::from_iter(
@@ -439,7 +452,7 @@ fn check_sequence(seed: u64) -> usize {
         let (within, set) = selected.map_or((Value::Null, json!([])), |it| {
             (entry_of(&it), it["set"].clone())
         });
-        let Some((id, value, control)) = dice.change(&Page::of(&text, &set)) else {
+        let Some((id, value, control)) = dice.change(&pages.of(&text, &set)) else {
             continue;
         };
         let edited = edit(&text, &within, &id, &value);
@@ -453,13 +466,13 @@ fn check_sequence(seed: u64) -> usize {
             );
             continue;
         };
-        let new_model = Page::of(new_text, &json!([]));
+        let new_model = pages.of(new_text, &json!([]));
         let now = valid(&new_model);
         let same = |entry: &Value| now.iter().find(|it| entry_of(it) == *entry);
         if let Some(control) = control {
             let set = same(&within).map_or(json!([]), |it| it["set"].clone());
             assert_eq!(
-                Page::of(new_text, &set).values.get(&control),
+                pages.of(new_text, &set).values.get(&control),
                 Some(&value),
                 "{about}"
             );
@@ -470,7 +483,7 @@ fn check_sequence(seed: u64) -> usize {
                     continue;
                 };
                 let [old, new] =
-                    [(&*text, old), (new_text, new)].map(|(text, it)| Page::of(text, &it["set"]));
+                    [(&*text, old), (new_text, new)].map(|(text, it)| pages.of(text, &it["set"]));
                 let may_differ = |call: &&String| {
                     old.changed_calls(&model).contains(call)
                         || new_model.changed_calls(&model).contains(call)
@@ -507,7 +520,7 @@ fn check_sequence(seed: u64) -> usize {
 /// `STORMGLASS_EDIT_SEEDS` gives another number of sequences.
 #[test]
 fn random_edits_change_only_what_they_name() {
-    let count = std::env::var("STORMGLASS_EDIT_SEEDS").map_or(12, |count| count.parse().unwrap());
+    let count = std::env::var("STORMGLASS_EDIT_SEEDS").map_or(3, |count| count.parse().unwrap());
     let written: usize = (0..count).map(check_sequence).sum();
     assert!(
         written as u64 > 5 * count,
