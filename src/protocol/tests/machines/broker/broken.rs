@@ -1,10 +1,8 @@
 //! Hosts that break the protocol on purpose, which the checker must find.
 
-use super::swarm;
+use super::swarm::{self, SEEDS};
 use super::world::Sabotage;
 use stormglass_protocol::broker::Violation;
-
-const SEEDS: u64 = 1_000;
 
 /// Whether any of the seeds shows a violation of this kind.
 fn is_caught(sabotage: Sabotage, kind: impl Fn(&Violation) -> bool) -> bool {

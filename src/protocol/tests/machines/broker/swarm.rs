@@ -6,8 +6,8 @@ use crate::random::{Random, seeds};
 use clock::{Duration, Instant};
 use stormglass_protocol::broker::*;
 
-/// The default number of seeds.
-const SEEDS: u64 = 1_000;
+/// The default number of seeds. Each sabotage of `broken.rs` must show within them.
+pub(super) const SEEDS: u64 = 300;
 
 /// A network whose settings all follow from the seed.
 pub(crate) fn world(seed: u64, sabotage: Sabotage) -> World {

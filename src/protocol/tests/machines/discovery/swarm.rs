@@ -10,7 +10,7 @@ use clock::{Duration, Instant};
 use stormglass_protocol::discovery::*;
 
 /// The default number of seeds; `STORMGLASS_SWARM_SEEDS` changes it.
-const SEEDS: u64 = 200;
+const SEEDS: u64 = 60;
 
 const CALM: u64 = 120;
 

@@ -8,7 +8,7 @@
 //! A [`world::Kind`] defines how to create a replica from a `GroupConfig` and a `Node`, whether its leader
 //! answers reads alone, and which settings it needs. Give it a file of its own with three tests:
 //!
-//! * `swarm::survives(kind)`: some hundred seeds, each a whole scenario, without a violation, and with progress
+//! * `swarm::survives(kind)`: over a hundred seeds, each a whole scenario, without a violation, and with progress
 //!   after the last failure. The name of the test must contain `swarm`, so that
 //!   `STORMGLASS_SWARM_SEEDS=10000 cargo test --release -p stormglass-protocol --test machines swarm` runs more.
 //! * `swarm::repeats(kind)`: the same seed gives the same run.

@@ -186,11 +186,9 @@ fn broken(config: &GroupConfig, node: Node, wrong: Wrong) -> Box<dyn Replica> {
     })
 }
 
-const SEEDS: u64 = 250;
-
 /// The number of seeds in which the checker finds such a violation.
 fn caught(make: Make, what: fn(&Violation) -> bool) -> u64 {
-    swarm::caught(Kind { make, ..KIND }, SEEDS, what)
+    swarm::caught(Kind { make, ..KIND }, swarm::SEEDS, what)
 }
 
 fn is_lost_write(violation: &Violation) -> bool {

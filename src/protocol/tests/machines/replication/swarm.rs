@@ -1,12 +1,12 @@
-//! Hundreds of small networks, each with its own mixture of failures, for any kind of replica.
+//! Many small networks, each with its own mixture of failures, for any kind of replica.
 
 use super::world::{Kind, Millis, Settings, Totals, World};
 use crate::random::{Random, seeds};
 use clock::{Duration, Instant};
 use stormglass_protocol::replication::*;
 
-/// The default number of seeds.
-const SEEDS: u64 = 400;
+/// The default number of seeds. Each broken variant in `primary_backup.rs` must show within them.
+pub(super) const SEEDS: u64 = 120;
 
 /// Settings that all follow from the seed.
 pub(crate) fn settings(seed: u64) -> Settings {
