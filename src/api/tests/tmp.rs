@@ -1,2 +1,0 @@
-//! Temporary.
-mod unit;
