@@ -32,4 +32,4 @@ pub use exp::exp;
 pub use random::{Bits, Keyed, Stream, stream_key};
 pub use sampler::{Mixture, Sampler, quickly_rounded};
 pub use timers::TimerClass;
-pub use ziggurat::standard_exponential;
+pub use ziggurat::{normal, standard_exponential};

@@ -61,7 +61,7 @@ pub(crate) fn quick_exp1(draw: u64) -> Option<f64> {
 
 /// A normal variate of mean 0 and standard deviation 1.
 #[inline]
-pub(crate) fn normal(bits: &mut impl Bits) -> f64 {
+pub fn normal(bits: &mut impl Bits) -> f64 {
     let draw = bits.next_u64();
     quick_normal(draw).unwrap_or_else(|| signed(normal_rare(bits, draw), draw))
 }

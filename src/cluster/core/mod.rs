@@ -44,7 +44,7 @@ use caller::state::{Call, Channel, Site};
 use causes::CauseTracker;
 use clock::Instant;
 use data::Data;
-use engine::{Engine, Sampler, Stamp, stream_key};
+use engine::{Engine, Stamp, stream_key};
 use faults::Fault;
 use handler::task::{Fork, Task, TaskState};
 use handler::variables::Variables;
@@ -167,7 +167,7 @@ pub(crate) struct Core {
     /// As `timers`: when each is due. Only kept for calls that have a deadline, or may be detached.
     timers_due: Vec<Instant>,
     /// The distributions of the policies.
-    pub(crate) policy_samplers: Vec<Sampler>,
+    pub(crate) policy_samplers: caller::decision::PolicySamplers,
     /// The pushback in the refusal that is about to be reported to a policy.
     pushback: Pushback,
     /// How the last attempt that was reported to a policy as unavailable came to that.
@@ -331,7 +331,7 @@ impl Core {
             fallbacks: Default::default(),
             detached: Default::default(),
             timers_due: Vec::new(),
-            policy_samplers: model.policy_spans.iter().map(sampler::lower).collect(),
+            policy_samplers: caller::decision::PolicySamplers::new(model),
             network: Network::new(model),
             retransmissions: Retransmissions::new(),
             paused: 0,

@@ -177,6 +177,7 @@ fn of_model(model: &Model) -> Path {
         network,
         policies,
         policy_spans: _,
+        token_costs: _,
         services,
         stores,
         queues,

@@ -285,26 +285,35 @@ fn below(this: (&str, Span), other: (&str, Span), least: Duration, cx: &mut Read
         .note(bound_at, format!("`{bound}` is here"));
 }
 
-/// A lognormal of this mean and cv has sigma² = ln(1 + cv²), mu = ln(mean) - sigma²/2.
-pub(super) fn lognormal_by_mean(
-    mean: f64,
-    cv: &Spanned<Number>,
-    cx: &mut Reader<'_>,
-) -> Option<Distribution> {
-    let square = libm::log1p(cv.0 * cv.0);
-    if !square.is_finite() {
-        cx.invalid_value(cv.span, EXTREME);
-        return None;
+/// The normal distribution that the logarithm of a lognormal value has.
+pub(super) struct Logarithm {
+    pub(super) mu: f64,
+    pub(super) sigma: f64,
+}
+
+impl Logarithm {
+    /// A lognormal of this mean and cv has sigma² = ln(1 + cv²), mu = ln(mean) - sigma²/2.
+    pub(super) fn of_lognormal(
+        mean: f64,
+        cv: &Spanned<Number>,
+        cx: &mut Reader<'_>,
+    ) -> Option<Self> {
+        let square = libm::log1p(cv.0 * cv.0);
+        if !square.is_finite() {
+            cx.invalid_value(cv.span, EXTREME);
+            return None;
+        }
+        Some(Self {
+            mu: libm::log(mean) - square / 2.0,
+            sigma: square.sqrt(),
+        })
     }
-    Some(Distribution::Lognormal {
-        mu: libm::log(mean) - square / 2.0,
-        sigma: square.sqrt(),
-    })
 }
 
 fn lognormal(shape: &LognormalShape, cx: &mut Reader<'_>) -> Option<Distribution> {
     if let (Some(mean), Some(cv)) = (&shape.mean, &shape.cv) {
-        return lognormal_by_mean(ns(mean), cv, cx);
+        let Logarithm { mu, sigma } = Logarithm::of_lognormal(ns(mean), cv, cx)?;
+        return Some(Distribution::Lognormal { mu, sigma });
     }
     let tails = [
         ("p90", &shape.p90, Z_90),

@@ -170,6 +170,7 @@ pub(crate) fn read(tree: &Node, file_stem: &str, cx: &mut Reader<'_>) -> Option<
         network,
         policies,
         policy_spans: Vec::new(),
+        token_costs: Vec::new(),
         services,
         orders,
         workloads,
@@ -190,6 +191,7 @@ pub(crate) fn read(tree: &Node, file_stem: &str, cx: &mut Reader<'_>) -> Option<
     // Last, because changes may add distributions, calls and tables.
     model.fallback_calls = std::mem::take(&mut cx.fallback_calls);
     model.policy_spans = std::mem::take(&mut cx.policy_spans);
+    model.token_costs = std::mem::take(&mut cx.token_costs);
     let tables = std::mem::take(&mut cx.tables);
     let stores = names.stores.map_or_else(Vec::new, |stores| stores.entries);
     model.stores = stores::resolve(stores, tables);

@@ -5,8 +5,8 @@ use super::reconciler::{disruptions_of, keeps_identity};
 use super::timeline::WrittenEvents;
 use super::{
     ConfigCentre, Deployment, Distribution, FallbackCall, Fault, MessageQueue, Network, Orders,
-    Policy, PolicyId, Pool, Revision, Run, Service, ServiceId, Slo, Step, Store, Target, Variable,
-    Workload, Zone,
+    Policy, PolicyId, Pool, Revision, Run, Service, ServiceId, Slo, Step, Store, Target, TokenCost,
+    Variable, Workload, Zone,
 };
 use crate::syntax::sources::Sources;
 use policy::config::LayerConfig;
@@ -30,6 +30,8 @@ pub struct Model {
     pub policies: Vec<Policy>,
     /// Distributions that policies draw from ([`policy::config::Span::Sampled`] counts here).
     pub policy_spans: Vec<Distribution>,
+    /// The `cost`s of all rate limits, each once. Rate limits name them by their positions.
+    pub token_costs: Vec<TokenCost>,
     /// In the order of the file.
     pub services: Vec<Service>,
     /// In the order of the file.
@@ -171,9 +173,9 @@ impl Model {
     }
 
     /// The mean number of tokens that a request takes at a rate limit. Its `cost` is an index into
-    /// [`policy_spans`](Self::policy_spans), where a nanosecond stands for a token.
+    /// [`token_costs`](Self::token_costs).
     pub fn mean_cost(&self, cost: Option<u32>) -> f64 {
-        cost.map_or(1.0, |at| self.policy_spans[at as usize].mean_ns())
+        cost.map_or(1.0, |at| self.token_costs[at as usize].mean())
     }
 
     /// The same for a layer of the `admission` of a service.

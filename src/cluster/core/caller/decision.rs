@@ -8,12 +8,13 @@ use crate::core::balancing::Peers;
 use crate::core::handler::task::Origin;
 use crate::core::id::SiteId;
 use crate::core::instance::Instance;
-use crate::core::{CallId, Core, Event, NONE, PeersId, SlotId, Table};
+use crate::core::{CallId, Core, Event, NONE, PeersId, SlotId, Table, sampler};
 use crate::facts::BulkheadFact;
 use crate::observer::Reporter;
 use crate::span::SpanFact;
 use clock::{Duration, Instant};
 use engine::{Bits, Engine, Keyed, Sampler, Stamp, TimerClass};
+use model::{Model, TokenCost};
 use policy::custom::Request;
 use policy::{Action, CallEvent, Env, Frame, Outcome, Pushback, Sink, TimerId, Unavailability};
 use std::cell::Cell;
@@ -25,9 +26,35 @@ const CUSTOM: u64 = 0x6375_7374_6f6d;
 /// Separates the draw of a call's tokens.
 const COST: u64 = 0x636f_7374;
 
-/// The tokens that the call with this key takes: the same for all its attempts, at its caller and at its callee.
-pub(in crate::core) fn cost(tokens: &Sampler, key: u64) -> u64 {
-    tokens.draw(Keyed::new(key ^ COST)).as_nanos()
+/// The distributions that policies and admission control draw from.
+pub(crate) struct PolicySamplers {
+    spans: Vec<Sampler>,
+    costs: Vec<TokenCost>,
+}
+
+impl PolicySamplers {
+    pub(in crate::core) fn new(model: &Model) -> Self {
+        Self {
+            spans: model.policy_spans.iter().map(sampler::lower).collect(),
+            costs: model.token_costs.clone(),
+        }
+    }
+
+    /// The tokens that the call with this key takes: the same for all its attempts, at its caller and at its callee.
+    pub(in crate::core) fn tokens(&self, source: u32, key: u64) -> u64 {
+        let mut bits = Keyed::new(key ^ COST);
+        let tokens = match self.costs[source as usize] {
+            TokenCost::Constant(tokens) => return tokens.into(),
+            // Draws are rounded, so each end needs half a token more.
+            TokenCost::Uniform { low, high } => {
+                f64::from(low) - 0.5 + f64::from(high - low + 1) * bits.unit()
+            }
+            TokenCost::Lognormal { mu, sigma } => {
+                engine::exp(mu + sigma * engine::normal(&mut bits))
+            }
+        };
+        tokens.round() as u64
+    }
 }
 
 /// What a policy has decided; less frequent actions are in [`Core::extra_actions`].
@@ -49,7 +76,7 @@ pub(crate) struct Decision {
 struct CallEnv<'a> {
     now: Instant,
     call: &'a mut Call,
-    samplers: &'a Vec<Sampler>,
+    samplers: &'a PolicySamplers,
     peers: &'a mut Table<PeersId, Peers>,
     instances: &'a Table<SlotId, Instance>,
     /// Those of the call's channel.
@@ -101,11 +128,11 @@ impl Env for CallEnv<'_> {
 
     fn sample(&mut self, source: u32) -> Duration {
         let mut bits = self.call.policy_bits();
-        self.samplers[source as usize].sample(&mut bits)
+        self.samplers.spans[source as usize].sample(&mut bits)
     }
 
     fn cost(&mut self, source: u32) -> u64 {
-        cost(&self.samplers[source as usize], self.call.key)
+        self.samplers.tokens(source, self.call.key)
     }
 
     fn target(&mut self) -> u32 {

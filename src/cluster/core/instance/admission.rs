@@ -11,7 +11,6 @@
 use super::Instance;
 use super::custom_admission::CustomAdmission;
 use crate::cause::{Detail, Link};
-use crate::core::caller::decision::cost;
 use crate::core::handler::task::TaskState;
 use crate::core::{CallId, Core, SlotId, TaskId};
 use crate::span::{Note, Refusal, SpanFact};
@@ -245,7 +244,7 @@ impl Core {
             } else {
                 self.calls[task.call].key
             };
-            Some(cost(&self.policy_samplers[source as usize], key))
+            Some(self.policy_samplers.tokens(source, key))
         };
         let asked =
             guard

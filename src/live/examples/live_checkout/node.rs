@@ -30,7 +30,10 @@ pub(crate) fn supported(model: &Model) -> Result<(), String> {
             })
         })
     };
-    if model.services.iter().all(steps) && model.policy_spans.is_empty() {
+    if model.services.iter().all(steps)
+        && model.policy_spans.is_empty()
+        && model.token_costs.is_empty()
+    {
         Ok(())
     } else {
         Err("this example computes and calls, and draws no timeout".to_owned())

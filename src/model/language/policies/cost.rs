@@ -1,11 +1,10 @@
-//! `cost`: how many tokens a request takes at a rate limit. In its distribution, a nanosecond stands for a token.
+//! `cost`: how many tokens a request takes at a rate limit.
 
-use crate::language::distribution::lognormal_by_mean;
+use crate::language::distribution::Logarithm;
 use crate::language::quantity::{Count, Number};
 use crate::language::reader::{Reader, ShortOrMap};
 use crate::language::shape::{choice, record};
-use crate::types::Distribution;
-use clock::Duration;
+use crate::types::TokenCost;
 
 type Tokens = Count<1, 1_000_000_000>;
 
@@ -42,12 +41,13 @@ record! {
     }
 }
 
-pub(super) fn distribution(cost: &Cost, cx: &mut Reader<'_>) -> Option<Distribution> {
+pub(super) fn resolve(cost: &Cost, cx: &mut Reader<'_>) -> Option<TokenCost> {
     match cost {
-        Cost::Short(tokens) => Some(Distribution::Constant(Duration::from_nanos(
-            tokens.0.into(),
-        ))),
-        Cost::Map(CostShape::Lognormal(it)) => lognormal_by_mean(it.mean.0.into(), &it.cv, cx),
+        Cost::Short(tokens) => Some(TokenCost::Constant(tokens.0)),
+        Cost::Map(CostShape::Lognormal(it)) => {
+            let Logarithm { mu, sigma } = Logarithm::of_lognormal(it.mean.0.into(), &it.cv, cx)?;
+            Some(TokenCost::Lognormal { mu, sigma })
+        }
         Cost::Map(CostShape::Uniform(it)) if it.low.0 > it.high.0 => {
             cx.problem(
                 it.high.span,
@@ -55,10 +55,9 @@ pub(super) fn distribution(cost: &Cost, cx: &mut Reader<'_>) -> Option<Distribut
             );
             None
         }
-        // Draws are rounded, so each end needs half a token more.
-        Cost::Map(CostShape::Uniform(it)) => Some(Distribution::Uniform {
-            low: f64::from(it.low.0) - 0.5,
-            high: f64::from(it.high.0) + 0.5,
+        Cost::Map(CostShape::Uniform(it)) => Some(TokenCost::Uniform {
+            low: it.low.0,
+            high: it.high.0,
         }),
     }
 }

@@ -330,7 +330,7 @@ fn timeout(time: NonZero, kind: TimeoutKind, cx: &mut Reader<'_>) -> LayerConfig
     LayerConfig::Timeout(TimeoutConfig { after, kind })
 }
 
-/// The index of a distribution or a call among those of all policies. Equal ones share one, so that equal
+/// The index of a distribution, a cost or a call among those of all policies. Equal ones share one, so that equal
 /// policies are equal.
 fn index_of<T: PartialEq>(item: T, known: &mut Vec<T>) -> u32 {
     let index = known.iter().position(|other| *other == item);

@@ -337,13 +337,13 @@ fn resolve_cost(
         );
         return None;
     };
-    let tokens = cost::distribution(cost, cx)?;
-    if tokens.mean_ns().round() > size {
+    let tokens = cost::resolve(cost, cx)?;
+    if tokens.mean().round() > size {
         cx.problem(
             cost.span,
             format!("a request of this `cost` never passes: `{key}` is {size}"),
         )
         .help(format!("raise `{key}`, which counts tokens"));
     }
-    Some(super::index_of(tokens, &mut cx.policy_spans))
+    Some(super::index_of(tokens, &mut cx.token_costs))
 }

@@ -12,7 +12,7 @@ use crate::syntax::files::Files;
 use crate::syntax::problem::{Problem, Span};
 use crate::syntax::report::DiagnosticKind;
 use crate::syntax::tree::{Node, NodeKind};
-use crate::types::{Distribution, FallbackCall, Variable};
+use crate::types::{Distribution, FallbackCall, TokenCost, Variable};
 pub(crate) use collections::{List, NamedMap, Nullable, ShortOrMap, WithKeySpans, is_name};
 pub(crate) use optional::{OptionalKey, Plain, apply_keys};
 use policy::custom::Registry;
@@ -54,6 +54,8 @@ pub(crate) struct Reader<'a> {
     pub(crate) tables: Vec<Vec<String>>,
     /// The distributions that policies draw from, each once.
     pub(crate) policy_spans: Vec<Distribution>,
+    /// The costs of rate limits, each once.
+    pub(crate) token_costs: Vec<TokenCost>,
     /// Where detectors watch how fast the error budget burns.
     pub(crate) burn_rates: Vec<Span>,
     /// Whether the model is read again, with changes that are made while it runs.
@@ -85,6 +87,7 @@ impl<'a> Reader<'a> {
             work: 1.0,
             tables: Vec::new(),
             policy_spans: Vec::new(),
+            token_costs: Vec::new(),
             burn_rates: Vec::new(),
             is_revision: false,
             policies_with_fallback: Vec::new(),
