@@ -417,6 +417,7 @@ fn is_compact_endpoint(model: &Model, endpoint: &model::Endpoint) -> bool {
         name: _,
         steps,
         kind: _,
+        is_written: _,
     } = endpoint;
     matches!(steps.first(), Some(Step::Compute(_, _)))
         && !Step::any(steps, &|step| of_step(model, step) != Path::Compact)

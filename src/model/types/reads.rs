@@ -4,16 +4,6 @@ use super::{Endpoint, EndpointKind, Model, Service, ServiceId, Step, Store, Tabl
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Joins store and table in the name of the endpoint that reads the table. No name in a file can contain it.
-const SEPARATOR: char = ':';
-
-impl Endpoint {
-    /// Whether the file has it, and [`Model::with_reads_as_calls`] has not added it.
-    pub fn is_written(&self) -> bool {
-        !self.name.contains(SEPARATOR)
-    }
-}
-
 impl Model {
     /// The same model, in which each read at the owner by another service is a call. The owner gets an endpoint for each
     /// such table, after its own, which only reads it.
@@ -134,9 +124,11 @@ impl Model {
 
 fn add_reading_endpoint(owner: &mut Service, store: &Store, table: Table) {
     owner.endpoints.push(Endpoint {
-        name: format!("{}{SEPARATOR}{}", store.name, store.tables[table.table]),
+        // No name in a file can contain a colon, so this one is free.
+        name: format!("{}:{}", store.name, store.tables[table.table]),
         steps: vec![Step::Read { table, fresh: true }],
         kind: Some(EndpointKind::Read),
+        is_written: false,
     });
     if let Some(standby) = &mut owner.standby {
         standby.writes.push(false);

@@ -16,6 +16,8 @@ pub struct Endpoint {
     pub steps: Vec<Step>,
     /// What a call of it does to data, if the model states that.
     pub kind: Option<EndpointKind>,
+    /// Whether the file has it, and [`with_reads_as_calls`](super::Model::with_reads_as_calls) has not added it.
+    pub is_written: bool,
 }
 
 /// An endpoint of a service, by index.

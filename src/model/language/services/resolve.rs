@@ -218,6 +218,7 @@ fn endpoints(
             name: name.value,
             steps,
             kind: None,
+            is_written: true,
         });
     }
     for (key, kind) in shape.endpoint_kinds.iter().flat_map(|kinds| &kinds.0) {

@@ -225,7 +225,7 @@ impl<'m> Graph<'m> {
     /// Whether the file has an endpoint. The others stand for reads of stores.
     pub(super) fn is_written(&self, endpoint: usize) -> bool {
         let target = self.endpoints[endpoint].target;
-        self.model.services[target.service].endpoints[target.endpoint].is_written()
+        self.model.services[target.service].endpoints[target.endpoint].is_written
     }
 
     /// `service.endpoint`, or the workload's name.

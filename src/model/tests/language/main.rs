@@ -418,6 +418,7 @@ fn defaults_of_absent_keys() {
             endpoints: vec![Endpoint {
                 name: "e".to_owned(),
                 kind: None,
+                is_written: true,
                 steps: vec![]
             }],
         }

@@ -53,7 +53,7 @@ impl Program {
                 .map(|target| program.endpoint(target, 0, service, &mut known))
                 .collect();
             program.entries.push(entries);
-            let written = service.endpoints.iter().filter(|it| it.is_written());
+            let written = service.endpoints.iter().filter(|it| it.is_written);
             program.written_endpoints.push(written.count());
         }
         program.complete_sites(0, model, &model.policies, &[]);
