@@ -21,7 +21,7 @@ pub(crate) fn measured(one: &ObjectiveVerdict) -> String {
 
 /// Whether the search has set this target, and not the user.
 pub(crate) fn is_default_limit(one: &ObjectiveVerdict) -> bool {
-    matches!(one.doubt, Some(study::record::Doubt::DefaultLimit { .. }))
+    matches!(&one.doubt, Some(doubt) if doubt.kind == study::record::DoubtKind::DefaultLimit)
 }
 
 /// `shoppers p99`.

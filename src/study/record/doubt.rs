@@ -1,95 +1,89 @@
-//! What qualifies the verdict of an objective. Results have it as a sentence, which is read back only here.
+//! What qualifies the verdict of an objective.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
-const IMPLIED: &str = "harm even without an objective";
-const CAN_ALLOW: &str = " can allow a share";
-const DEPENDS_ON: &str = "depends on ";
-const NO_SLO: &str = " has no SLO, so the search keeps it within a percentage point of the baseline; set your own limit with ";
+/// Why a verdict is unclear, or why an objective is judged that the model does not state. In JSON, its keys are beside
+/// those of the objective.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
+pub struct Doubt {
+    /// Why the verdict is unclear, and what would settle it; or that the model does not state this SLO.
+    #[serde(rename = "doubt")]
+    sentence: String,
+    /// What the `doubt` is about; absent if it is `unsettled`.
+    #[serde(
+        rename = "doubt_kind",
+        default,
+        skip_serializing_if = "DoubtKind::is_unsettled"
+    )]
+    pub kind: DoubtKind,
+}
 
-/// Why a verdict is unclear, or why an objective is judged that the model does not state.
-#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-#[serde(from = "String", into = "String")]
-pub enum Doubt {
-    /// The runs do not tell. It has the reason, and what would settle it.
-    Unsettled(String),
-    /// The assumed values at these paths decide it.
-    DependsOn(Vec<String>),
-    /// It is a harm, which counts even without an objective.
-    Implied {
-        /// The key that can allow a share of it.
-        allowed_by: Option<String>,
-    },
+/// What a doubt is about.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum DoubtKind {
+    /// The runs do not tell.
+    #[default]
+    Unsettled,
+    /// Assumed values decide the verdict.
+    Assumed,
+    /// The objective limits a harm, which counts even without an SLO.
+    Implied,
     /// The target is a limit that a search has set itself.
-    DefaultLimit {
-        /// Such as `shoppers.degraded`.
-        metric: String,
-        /// The key of the SLO that would replace it.
-        key: String,
-    },
+    DefaultLimit,
+}
+
+impl DoubtKind {
+    fn is_unsettled(&self) -> bool {
+        *self == Self::Unsettled
+    }
+}
+
+impl Doubt {
+    /// The runs do not tell. The sentence has the reason, and what would settle it.
+    pub fn unsettled(sentence: String) -> Self {
+        Self {
+            sentence,
+            kind: DoubtKind::Unsettled,
+        }
+    }
+
+    /// The assumed values at these paths decide the verdict.
+    pub fn depends_on(paths: &[&str]) -> Self {
+        Self {
+            sentence: format!("depends on {}", paths.join(", ")),
+            kind: DoubtKind::Assumed,
+        }
+    }
+
+    /// A harm without an SLO. `allowed_by` is the key that can allow a share of it.
+    pub fn implied(allowed_by: Option<String>) -> Self {
+        let sentence = match allowed_by {
+            Some(key) => format!("harm even without an objective; `{key}` can allow a share"),
+            None => "harm even without an objective".to_owned(),
+        };
+        Self {
+            sentence,
+            kind: DoubtKind::Implied,
+        }
+    }
+
+    /// A search has limited a metric, such as `shoppers.degraded`. An SLO at `key` would replace that limit.
+    pub fn default_limit(metric: &str, key: &str) -> Self {
+        Self {
+            sentence: format!(
+                "`{metric}` has no SLO, so the search keeps it within a percentage point of the baseline; \
+                 set your own limit with `{key}`"
+            ),
+            kind: DoubtKind::DefaultLimit,
+        }
+    }
 }
 
 impl fmt::Display for Doubt {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Unsettled(why) => f.write_str(why),
-            Self::DependsOn(paths) => write!(f, "{DEPENDS_ON}{}", paths.join(", ")),
-            Self::Implied { allowed_by: None } => f.write_str(IMPLIED),
-            Self::Implied {
-                allowed_by: Some(key),
-            } => write!(f, "{IMPLIED}; `{key}`{CAN_ALLOW}"),
-            Self::DefaultLimit { metric, key } => write!(f, "`{metric}`{NO_SLO}`{key}`"),
-        }
-    }
-}
-
-impl From<Doubt> for String {
-    fn from(doubt: Doubt) -> Self {
-        doubt.to_string()
-    }
-}
-
-impl From<String> for Doubt {
-    fn from(sentence: String) -> Self {
-        let mut quoted = sentence.split('`').skip(1).step_by(2).map(str::to_owned);
-        if let Some(paths) = sentence.strip_prefix(DEPENDS_ON) {
-            Self::DependsOn(paths.split(", ").map(str::to_owned).collect())
-        } else if sentence.starts_with(IMPLIED) {
-            Self::Implied {
-                allowed_by: quoted.next(),
-            }
-        } else if sentence.contains(NO_SLO)
-            && let Some((metric, key)) = quoted.next().zip(quoted.next())
-        {
-            Self::DefaultLimit { metric, key }
-        } else {
-            Self::Unsettled(sentence)
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn each_kind_is_read_back_from_its_sentence() {
-        for doubt in [
-            Doubt::Unsettled("one run cannot tell; try `--replications 5`".into()),
-            Doubt::DependsOn(vec!["services.db.workers".into(), "network.delay".into()]),
-            Doubt::Implied { allowed_by: None },
-            Doubt::Implied {
-                allowed_by: Some("slo.orders.wrong".into()),
-            },
-            Doubt::DefaultLimit {
-                metric: "users.degraded".into(),
-                key: "slo.degraded".into(),
-            },
-        ] {
-            let json = serde_json::to_value(&doubt).unwrap();
-            assert_eq!(json, doubt.to_string());
-            assert_eq!(serde_json::from_value::<Doubt>(json).unwrap(), doubt);
-        }
+        f.write_str(&self.sentence)
     }
 }

@@ -30,7 +30,7 @@ mod usage;
 
 pub use causes::{Cause, CauseCount, CauseKind, Causes, DueKind, DueTo};
 pub use clues::Clues;
-pub use doubt::Doubt;
+pub use doubt::{Doubt, DoubtKind};
 pub use entry::{Entry, Value};
 pub use objectives::{Budget, Harm, ObjectiveRecord, Verdict};
 pub use series::{

@@ -2,7 +2,7 @@
 
 use super::keywords::keywords;
 use super::unit::Unit;
-use super::{Doubt, Keyword};
+use super::{Doubt, DoubtKind, Keyword};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -76,8 +76,7 @@ pub struct ObjectiveRecord {
     #[schemars(with = "Option<Verdict>", skip_serializing_if = "Option::is_none")]
     pub verdict: Verdict,
     /// Why the verdict is unclear, and what would settle it; or that the model does not state this SLO.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schemars(with = "Option<String>")]
+    #[serde(flatten)]
     pub doubt: Option<Doubt>,
     /// Whether the run finished and the measured value is good enough, which may be by chance; with a `budget`, whether
     /// that is kept.
@@ -123,12 +122,15 @@ impl ObjectiveRecord {
 
     /// The harm that it is about, if the model does not state it.
     pub fn implied(&self) -> Option<Harm> {
-        Harm::named(&self.objective).filter(|_| matches!(self.doubt, Some(Doubt::Implied { .. })))
+        match self.doubt.as_ref()?.kind {
+            DoubtKind::Implied => Harm::named(&self.objective),
+            _ => None,
+        }
     }
 
     /// Whether it is unclear because assumed values decide it.
     pub fn depends(&self) -> bool {
-        matches!(self.doubt, Some(Doubt::DependsOn(_)))
+        matches!(&self.doubt, Some(doubt) if doubt.kind == DoubtKind::Assumed)
     }
 
     /// Whether the target is a minimum; otherwise it is a maximum.

@@ -29,8 +29,7 @@ pub struct ObjectiveVerdict {
     /// Whether the value is good enough.
     pub verdict: Verdict,
     /// Why the verdict is unclear, and what would settle it; or that the target is a limit which the search has set itself.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schemars(with = "Option<String>")]
+    #[serde(flatten)]
     pub doubt: Option<Doubt>,
 }
 

@@ -152,10 +152,7 @@ pub(super) fn overspent(objective: &Objective, sample: &Sample<'_>, value: f64) 
 
 /// What is said of a limit that a search has set itself.
 pub(crate) fn default_limit(limit: &Objective) -> Doubt {
-    Doubt::DefaultLimit {
-        metric: limit.metric(),
-        key: format!("slo.{}", limit.objective),
-    }
+    Doubt::default_limit(&limit.metric(), &format!("slo.{}", limit.objective))
 }
 
 /// `the fault "crash db" never struck; …`.

@@ -228,7 +228,7 @@ impl Criterion {
             doubt: if self.is_implied && self.objective.harm().is_none() {
                 Some(default_limit(&self.objective))
             } else {
-                doubt.map(Doubt::Unsettled)
+                doubt.map(Doubt::unsettled)
             },
         };
         Judged {

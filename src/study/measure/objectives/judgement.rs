@@ -32,7 +32,7 @@ impl Judged {
 
     /// Makes its verdict unclear for this reason.
     pub(crate) fn doubt(&mut self, why: String) {
-        (self.one.verdict, self.one.doubt) = (Verdict::Unclear, Some(Doubt::Unsettled(why)));
+        (self.one.verdict, self.one.doubt) = (Verdict::Unclear, Some(Doubt::unsettled(why)));
     }
 
     /// Whether it is a limit that the search has set itself.

@@ -221,8 +221,9 @@ pub(crate) fn records(
         let requests = sample.tally.trials(criterion.at) as f64;
         let requests = requests / f64::from(sample.tally.replications);
 
-        let implied = criterion.is_implied.then(|| Doubt::Implied {
-            allowed_by: objective.can_be_stated().then(|| objective.path()),
+        let implied = criterion.is_implied.then(|| {
+            let allowed_by = objective.can_be_stated().then(|| objective.path());
+            Doubt::implied(allowed_by)
         });
         ObjectiveRecord {
             target: objective.target,

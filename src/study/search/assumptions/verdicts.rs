@@ -7,7 +7,8 @@ use crate::record::{Doubt, RunRecord};
 
 impl Dependence {
     pub(crate) fn doubt(&self) -> Doubt {
-        Doubt::DependsOn(self.depends_on.iter().map(|on| on.path.clone()).collect())
+        let paths: Vec<&str> = self.depends_on.iter().map(|on| on.path.as_str()).collect();
+        Doubt::depends_on(&paths)
     }
 }
 

@@ -126,7 +126,7 @@ impl<'a> CapacityQuestion<'a> {
         let limits = objectives.iter().filter(|judged| judged.is_limit());
         let default_limits = Vec::from_iter(limits.map(|limit| limit.one.objective.clone()));
         let notes = default_limits.iter().map(default_limit);
-        let mut notes = Vec::from_iter(notes.map(String::from));
+        let mut notes = Vec::from_iter(notes.map(|doubt| doubt.to_string()));
         if notes.is_empty() {
             notes = self.bench.baseline.notes(&model);
         }

@@ -11,7 +11,7 @@ use regex_lite::{Captures, Regex};
 
 /// The text of a stored JSON file as this release would have written it.
 pub fn migrated(json: String) -> String {
-    with_verdicts(without_plugin_commands(json))
+    with_doubt_kinds(with_verdicts(without_plugin_commands(json)))
 }
 
 /// Before 0.5.0, the commands in a result had those of its plugins, which must not reach a new report.
@@ -45,6 +45,44 @@ fn with_verdicts(json: String) -> String {
     };
     let outcome = Regex::new(OUTCOME).expect("the expression is valid");
     outcome.replace_all(&json, with_verdict).into_owned()
+}
+
+/// Up to 0.5.0, only its sentence told what a `doubt` was about.
+///
+/// This edits the text because a `serde_json::Value` would sort the figures of a record, whose order matters.
+fn with_doubt_kinds(json: String) -> String {
+    const KEY: &str = r#""doubt":"#;
+    if !json.contains(KEY) || json.contains(r#""doubt_kind":"#) {
+        return json;
+    }
+    let mut pieces = json.split(KEY);
+    let mut with_kinds = pieces.next().unwrap_or_default().to_owned();
+    for after_key in pieces {
+        let value = serde_json::Deserializer::from_str(after_key)
+            .into_iter::<String>()
+            .next();
+        if let Some(Ok(sentence)) = value
+            && let Some(kind) = kind_of_doubt(&sentence)
+        {
+            with_kinds += &format!(r#""doubt_kind": "{kind}", "#);
+        }
+        with_kinds += KEY;
+        with_kinds += after_key;
+    }
+    with_kinds
+}
+
+/// The `doubt_kind` for a sentence of those releases; `None` if the default is right.
+fn kind_of_doubt(sentence: &str) -> Option<&'static str> {
+    if sentence.starts_with("depends on ") {
+        Some("assumed")
+    } else if sentence.starts_with("harm even without an objective") {
+        Some("implied")
+    } else if sentence.contains("` has no SLO, so the search keeps it within ") {
+        Some("default_limit")
+    } else {
+        None
+    }
 }
 
 /// Runs once kept the causes of degraded responses in the warm-up, which their figures do not count.

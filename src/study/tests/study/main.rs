@@ -2,6 +2,7 @@
 
 mod common_random_numbers;
 mod diagnosis;
+mod doubts;
 mod figures;
 mod floors;
 mod lost_work;
