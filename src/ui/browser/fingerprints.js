@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { unpackEngine } from "../page/bytes.js";
+import { gunzipSync } from "node:zlib";
 import { launch, ROOT, shipped, stormglass, withPage } from "./support.js";
 
 /** In the page: starts its worker for this engine, which is in Base64. */
@@ -29,8 +29,7 @@ const browser = await launch();
 try {
   await withPage(browser, { transport: "wasm" }, async page => {
     await page.waitForLoadState();
-    const engine = await unpackEngine(readFileSync(process.env.STORMGLASS_ENGINE));
-    await page.evaluate(startWorker, engine.toBase64());
+    await page.evaluate(startWorker, gunzipSync(readFileSync(process.env.STORMGLASS_ENGINE)).toString("base64"));
     const total = { native: 0, wasm: 0 };
     for (const main of [...inFolder("", ".yaml"), ...inFolder("validation", ".yaml")]) {
       const native = JSON.parse(stormglass(models, "run", main, "--replications", "1", "--as-assumed", "--format", "json"));

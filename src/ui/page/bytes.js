@@ -61,16 +61,3 @@ export function unpack(bytes, most) {
   });
   return new Response(new Blob([bytes]).stream().pipeThrough(new DecompressionStream("gzip")).pipeThrough(limit)).arrayBuffer();
 }
-
-/**
- * Runs the module of `src/wasm/unpack`, and returns the engine that it carries.
- * @param {Uint8Array<ArrayBuffer>} file the bytes of `engine.wasm.gz`
- */
-export async function unpackEngine(file) {
-  let engine = new Uint8Array();
-  const unpacked = (/** @type {number} */ at, /** @type {number} */ length) => { engine = new Uint8Array(carrier.memory.buffer, at, length).slice(); };
-  const { instance } = await WebAssembly.instantiate(await unpack(file, Infinity), { host: { unpacked } });
-  const carrier = /** @type {{memory: WebAssembly.Memory, unpack: () => void}} */ (instance.exports);
-  carrier.unpack();
-  return engine;
-}

@@ -1,5 +1,5 @@
 // Asks the engine that the page contains. Each message has a worker to itself, and is cancelled by ending that.
-import { bytesOfText, failure, unpackEngine } from "./bytes.js";
+import { bytesOfText, failure, unpack } from "./bytes.js";
 
 /** A worker keeps its memory; one with more bytes than this is ended. */
 const MAX_IDLE_MEMORY = 256 << 20;
@@ -10,7 +10,7 @@ const idleWorkers = [];
 const engineElement = document.getElementById("engine");
 const workerUrl = URL.createObjectURL(new Blob([document.getElementById("worker")?.textContent ?? ""]));
 const compiledEngine = engineElement &&
-  unpackEngine(bytesOfText(engineElement.textContent, Number(engineElement.dataset.bytes))).then(bytes => WebAssembly.compile(bytes));
+  unpack(bytesOfText(engineElement.textContent, Number(engineElement.dataset.bytes)), Infinity).then(bytes => WebAssembly.compile(bytes));
 
 export const hasEngine = Boolean(engineElement);
 
