@@ -24,7 +24,8 @@ pub enum Occurrence {
         /// How long it lasts; `None`: until the end.
         lasts: Option<Duration>,
     },
-    /// Repeatedly: healthy for `mtbf`, faulty for `mttr`, each drawn again; healthy at first.
+    /// Repeatedly: healthy for `mtbf`, faulty for `mttr`, each drawn again. A run begins at a random moment of this cycle.
+    /// Only a single clock with a constant `mtbf` is a schedule, whose first healthy time begins with the run.
     Renewal {
         /// Time until it begins.
         mtbf: Distribution,
