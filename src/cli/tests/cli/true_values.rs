@@ -27,10 +27,12 @@ faults:
   - {mtbf: {exponential: {mean: 1s}}, mttr: {exponential: {mean: 1s}}, pause: {service: a}}
   - {at: 3930ms, crash: {instance: a-1}}";
     let run = ask(model, "run", "", 0);
-    let amplification = run["metrics"]["cascade.amplification"]["mean"].as_f64();
+    let metric = &run["metrics"]["cascade.amplification"];
+    let amplification = metric.get("mean").expect("the run has this metric");
+    // It is null if the windows cannot tell.
     assert!(
-        amplification.is_none_or(|it| it >= 0.0),
-        "{amplification:?}"
+        amplification.is_null() || amplification.as_f64().unwrap() >= 0.0,
+        "{amplification}"
     );
 }
 
