@@ -342,7 +342,7 @@ fn latency(value: Estimate) -> Cell {
 
 /// `p99 ≤ 150 ms`, `robots: availability ≥ 99.9 % over 30 days`.
 pub(crate) fn objective_text(record: &Capacity, objective: &Objective) -> String {
-    let is_default = record.default_limits.contains(objective);
+    let is_default = record.default_limits.contains(&objective.metric());
     format!("{} {}", measured(record, objective), required(objective))
         + only_if(is_default, " (default limit)")
 }

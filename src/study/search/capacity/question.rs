@@ -143,7 +143,7 @@ impl<'a> CapacityQuestion<'a> {
         );
         Ok(Capacity {
             assumptions: None,
-            default_limits,
+            default_limits: default_limits.iter().map(|limit| limit.metric()).collect(),
             stopped: progress
                 .is_stopped()
                 .then(|| stopped(&progress.why_stopped(), &found, wanted)),

@@ -2,7 +2,6 @@
 //!
 //! Loads are requests per second, shares 0..=1, times milliseconds, as in the results of a run.
 
-use crate::measure::objectives::doubt::default_limit;
 use crate::measure::objectives::{Objective, Verdict};
 use crate::record::Estimate;
 use crate::record::bottleneck::Bottleneck;
@@ -10,12 +9,10 @@ use crate::record::keywords::keywords;
 use crate::search::assumptions::Ranges;
 use crate::trials::load::{Share, grown};
 use schemars::JsonSchema;
-use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use serde::{Deserialize, Serialize};
 
 /// The highest load that meets the objectives, with all tested loads.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize, JsonSchema)]
-// `remote` makes the derived code into functions of the type, which the traits below call.
-#[serde(remote = "Capacity")]
 pub struct Capacity {
     /// Why the search was stopped early; absent if it was not.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -42,9 +39,9 @@ pub struct Capacity {
     pub confidence: f64,
     /// The objectives of all workloads.
     pub objectives: Vec<Objective>,
-    /// Those of them that the search has set itself. The JSON has a warning for each.
-    #[serde(skip)]
-    pub default_limits: Vec<Objective>,
+    /// The metrics of those of them that the search has set itself, such as `shoppers.degraded`; absent without any.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub default_limits: Vec<String>,
     /// The complete system first, then each loss.
     pub cases: Vec<Case>,
     /// What depends on the values that the model assumes; absent if it assumes none.
@@ -54,22 +51,6 @@ pub struct Capacity {
     pub warnings: Vec<String>,
     /// Violated invariants of stormglass itself; 0 in sound runs.
     pub violations: u64,
-}
-
-impl Serialize for Capacity {
-    fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
-        Self::serialize(self, to)
-    }
-}
-
-impl<'de> Deserialize<'de> for Capacity {
-    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
-        let mut record = Self::deserialize(from)?;
-        let mut limits = record.objectives.clone();
-        limits.retain(|limit| record.warnings.contains(&default_limit(limit).to_string()));
-        record.default_limits = limits;
-        Ok(record)
-    }
 }
 
 impl Capacity {

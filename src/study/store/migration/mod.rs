@@ -8,10 +8,13 @@ use crate::record::RunRecord;
 use crate::search::shell::plugin_flag;
 use crate::store::output::signature::CommentSyntax;
 use regex_lite::{Captures, Regex};
+use serde_json::Value;
 
 /// The text of a stored JSON file as this release would have written it.
 pub fn migrated(json: String) -> String {
-    with_doubt_kinds(with_verdicts(without_plugin_commands(json)))
+    let json = with_verdicts(without_plugin_commands(json));
+    let json = with_key_derived(json, "doubt_kind", "doubt", kind_of_doubt);
+    with_key_derived(json, "default_limits", "warnings", default_limits)
 }
 
 /// Before 0.5.0, the commands in a result had those of its plugins, which must not reach a new report.
@@ -47,42 +50,61 @@ fn with_verdicts(json: String) -> String {
     outcome.replace_all(&json, with_verdict).into_owned()
 }
 
-/// Up to 0.5.0, only its sentence told what a `doubt` was about.
+/// Adds the key `new` beside each key `old` from whose value one can be derived, unless the text already has it anywhere.
 ///
-/// This edits the text because a `serde_json::Value` would sort the figures of a record, whose order matters.
-fn with_doubt_kinds(json: String) -> String {
-    const KEY: &str = r#""doubt":"#;
-    if !json.contains(KEY) || json.contains(r#""doubt_kind":"#) {
+/// This edits the text because a [`Value`] of the whole would sort the figures of a record, whose order matters.
+fn with_key_derived(
+    json: String,
+    new: &str,
+    old: &str,
+    derive: fn(&Value) -> Option<Value>,
+) -> String {
+    let old_key = format!(r#""{old}":"#);
+    let new_key = format!(r#""{new}":"#);
+    if !json.contains(&old_key) || json.contains(&new_key) {
         return json;
     }
-    let mut pieces = json.split(KEY);
-    let mut with_kinds = pieces.next().unwrap_or_default().to_owned();
+    let mut pieces = json.split(&old_key);
+    let mut edited = pieces.next().unwrap_or_default().to_owned();
     for after_key in pieces {
-        let value = serde_json::Deserializer::from_str(after_key)
-            .into_iter::<String>()
-            .next();
-        if let Some(Ok(sentence)) = value
-            && let Some(kind) = kind_of_doubt(&sentence)
+        let mut values = serde_json::Deserializer::from_str(after_key).into_iter::<Value>();
+        if let Some(Ok(value)) = values.next()
+            && let Some(derived) = derive(&value)
         {
-            with_kinds += &format!(r#""doubt_kind": "{kind}", "#);
+            edited += &format!("{new_key} {derived}, ");
         }
-        with_kinds += KEY;
-        with_kinds += after_key;
+        edited += &old_key;
+        edited += after_key;
     }
-    with_kinds
+    edited
 }
 
-/// The `doubt_kind` for a sentence of those releases; `None` if the default is right.
-fn kind_of_doubt(sentence: &str) -> Option<&'static str> {
+/// Up to 0.5.0, only its sentence told what a doubt was about. `None` if the default kind is right.
+fn kind_of_doubt(doubt: &Value) -> Option<Value> {
+    let sentence = doubt.as_str()?;
     if sentence.starts_with("depends on ") {
-        Some("assumed")
+        Some("assumed".into())
     } else if sentence.starts_with("harm even without an objective") {
-        Some("implied")
-    } else if sentence.contains("` has no SLO, so the search keeps it within ") {
-        Some("default_limit")
+        Some("implied".into())
+    } else if metric_with_default_limit(sentence).is_some() {
+        Some("default_limit".into())
     } else {
         None
     }
+}
+
+/// Up to 0.5.0, only the warnings of a capacity told which limits the search had set itself.
+fn default_limits(warnings: &Value) -> Option<Value> {
+    let sentences = warnings.as_array()?.iter().filter_map(Value::as_str);
+    let metrics: Vec<&str> = sentences.filter_map(metric_with_default_limit).collect();
+    (!metrics.is_empty()).then(|| metrics.into())
+}
+
+fn metric_with_default_limit(sentence: &str) -> Option<&str> {
+    let (metric, _) = sentence
+        .strip_prefix('`')?
+        .split_once("` has no SLO, so the search keeps it within ")?;
+    Some(metric)
 }
 
 /// Runs once kept the causes of degraded responses in the warm-up, which their figures do not count.

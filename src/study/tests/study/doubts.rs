@@ -1,6 +1,7 @@
 //! A doubt keeps its kind in JSON, and gets it back if an earlier release has stored only its sentence.
 
 use serde_json::{Value, json};
+use stormglass_study::capacity::Capacity;
 use stormglass_study::folder::migrated;
 use stormglass_study::record::{Doubt, ObjectiveRecord};
 
@@ -67,4 +68,21 @@ fn stored_sentences_get_their_kinds() {
         let new = serde_json::to_string(&slos).unwrap();
         assert_eq!(migrated(new.clone()), new);
     }
+}
+
+#[test]
+fn a_stored_capacity_gets_its_default_limits_from_its_warnings() {
+    let limit = "`users.degraded` has no SLO, so the search keeps it within a percentage point of the baseline; \
+                 set your own limit with `slo.degraded`";
+    let old = json!({
+        "model": "m", "workload": "users", "seed": 1, "simulated_s": 12.0, "own_load": 60.0, "within": 0.02,
+        "precise": true, "confidence": 0.95, "objectives": [], "cases": [], "violations": 0,
+        "warnings": ["another warning", limit],
+    });
+    let capacity: Capacity = serde_json::from_str(&migrated(format!("{old:#}"))).unwrap();
+    assert_eq!(capacity.default_limits, ["users.degraded"]);
+    assert_eq!(capacity.warnings, ["another warning", limit]);
+
+    let new = serde_json::to_string(&capacity).unwrap();
+    assert_eq!(migrated(new.clone()), new);
 }
