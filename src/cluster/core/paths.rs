@@ -177,6 +177,7 @@ fn of_model(model: &Model) -> Path {
         network,
         policies,
         policy_spans: _,
+        token_costs: _,
         services,
         stores,
         queues,
@@ -416,6 +417,7 @@ fn is_compact_endpoint(model: &Model, endpoint: &model::Endpoint) -> bool {
         name: _,
         steps,
         kind: _,
+        is_written: _,
     } = endpoint;
     matches!(steps.first(), Some(Step::Compute(_, _)))
         && !Step::any(steps, &|step| of_step(model, step) != Path::Compact)

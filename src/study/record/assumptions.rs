@@ -160,6 +160,7 @@ pub struct Effect {
 impl Dependence {
     /// The doubt that it casts on a verdict.
     pub fn doubt(&self) -> super::Doubt {
-        super::Doubt::DependsOn(self.depends_on.iter().map(|on| on.path.clone()).collect())
+        let paths: Vec<&str> = self.depends_on.iter().map(|on| on.path.as_str()).collect();
+        super::Doubt::depends_on(&paths)
     }
 }

@@ -2,6 +2,7 @@
 
 mod common_random_numbers;
 mod diagnosis;
+mod doubts;
 mod figures;
 mod lost_work;
 mod meaning;

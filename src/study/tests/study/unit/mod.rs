@@ -48,7 +48,6 @@ pub(crate) mod measure {
     pub(crate) mod windows;
 }
 pub(crate) mod record {
-    pub(crate) mod doubt;
     pub(crate) mod entry;
     pub(crate) mod error;
     pub(crate) mod replication;
