@@ -22,14 +22,17 @@ pub mod disk;
 mod error;
 mod json;
 mod limits;
+#[doc(hidden)] // for the tests
 pub mod measured;
 mod project;
 mod question;
+#[doc(hidden)] // for the tests
 pub mod questions;
 mod range;
 mod real_code;
 mod render;
 mod request;
+#[doc(hidden)] // for the tests
 pub mod values;
 
 pub use error::{Diagnostic, Error, ErrorKind};

@@ -6,7 +6,7 @@ use flate2::bufread::MultiGzDecoder;
 use load_tests::{Format, LoadTests};
 use metrics::MetricFiles;
 use recordings::spans::{Spans, json, protobuf};
-use std::collections::BTreeMap;
+use sorted::SortedMap;
 use std::io::{BufRead, BufReader, Read};
 use system::notation::{Words, checksum};
 
@@ -48,7 +48,7 @@ pub(crate) fn listed(files: &[(String, Content)]) -> Vec<String> {
         Content::Other(format) => (format, 0),
     };
     // By format: its files, and their spans.
-    let mut totals: BTreeMap<&str, (usize, usize)> = BTreeMap::new();
+    let mut totals: SortedMap<&str, (usize, usize)> = SortedMap::new();
     for (format, spans) in files.iter().map(|(_, content)| parts(content)) {
         let total = totals.entry(format).or_default();
         *total = (total.0 + 1, total.1 + spans);
@@ -76,7 +76,7 @@ fn counted_spans(count: usize) -> String {
 
 /// What kinds of file there are, each with its number of spans or of files.
 pub(crate) fn formats(files: &[(String, Content)]) -> Vec<String> {
-    let (mut spans, mut others) = (0, BTreeMap::<&str, usize>::new());
+    let (mut spans, mut others) = (0, SortedMap::<&str, usize>::new());
     for (_, content) in files {
         match content {
             Content::Spans(count) => spans += count,

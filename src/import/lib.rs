@@ -30,8 +30,9 @@ pub use system::{LoadStep, LoadSteps, Measured, Note, Pace, StepRequests, Unread
 
 use config::{Configuration, NOTHING_KNOWN, ParseError};
 use input::Content;
+use sorted::SortedSet;
 use std::cell::RefCell;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::io::{self, BufRead};
 use system::System;
 use system::notation::names;
@@ -122,7 +123,7 @@ const FORMATS: &str = ". Supported formats: traces (OTLP, Jaeger, Zipkin, Tempo)
 /// Creates one model from files that describe the same system.
 pub fn import(sources: Vec<Source<'_>>, options: &Options<'_>) -> Outcome {
     let mut findings = Findings::default();
-    let files = BTreeSet::from_iter(sources.iter().map(|source| source.name.clone()));
+    let files = SortedSet::from_iter(sources.iter().map(|source| source.name.clone()));
     let shown = |error: Unreadable| Unreadable {
         name: names::shown(&error.name),
         message: system::said(&error.message, &files),
@@ -160,7 +161,7 @@ fn model_of(
     };
     let mut made_of = Vec::new();
     let mut system = System::default();
-    system.code_names.aliases.clone_from(&options.aliases);
+    system.code_names.aliases = options.aliases.clone().into_iter().collect();
     system.files = sources.iter().map(|source| source.name.clone()).collect();
     let mut unknown = None;
     let found_files = sources.iter().filter(|source| source.found);
@@ -273,7 +274,9 @@ fn model_of(
     };
     system.note_gaps();
     findings.account = std::mem::take(&mut system.account);
-    findings.measured_names = std::mem::take(&mut system.measured_names);
+    findings.measured_names = std::mem::take(&mut system.measured_names)
+        .into_iter()
+        .collect();
     findings.why_unmeasured = system.why_unmeasured;
     findings.in_use = system.recorded_use();
     findings.questions = std::mem::take(&mut system.questions);

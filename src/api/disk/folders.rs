@@ -2,6 +2,7 @@
 
 use crate::Error;
 use crate::project::unreadable;
+use sorted::Order;
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -54,7 +55,7 @@ pub(crate) fn importable(folder: &Path) -> Result<Vec<PathBuf>, Error> {
         let why = format!("no file in `{}` ends with .{endings}", folder.display());
         return Err(Error::input(why));
     }
-    found.sort();
+    found.order();
     Ok(found)
 }
 

@@ -1,7 +1,7 @@
 //! The common mistakes in the path of a model or an experiment.
 
 use crate::Error;
-use itertools::Itertools;
+use sorted::Ordered;
 use std::fs;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
@@ -45,7 +45,7 @@ fn yaml_files(folder: &Path) -> Vec<PathBuf> {
     };
     let entries = entries.into_iter().flatten().flatten();
     let paths = entries.map(|entry| folder.join(entry.file_name()));
-    paths.filter(is_yaml).sorted().collect()
+    paths.filter(is_yaml).ordered().collect()
 }
 
 /// The file beside a missing one whose name is nearly the same.

@@ -6,6 +6,7 @@ use model::Model;
 use report::validation::REPEATED_INPUT;
 use schemars::JsonSchema;
 use serde::{Serialize, Serializer};
+use sorted::Order;
 use stats::{Interval, share_interval};
 use study::record::RunRecord;
 use study::validation::{CheckedFigure, KnownAnswer};
@@ -80,7 +81,7 @@ impl Agreement {
                 figure.known.group = REPEATED_INPUT.into();
             }
         }
-        figures.sort_by_key(|figure| figure.known.group == REPEATED_INPUT);
+        figures.order_by_key(|figure| figure.known.group == REPEATED_INPUT);
         figures
     }
 

@@ -5,6 +5,7 @@ use super::{TAIL_PROBABILITY, TOLERANCE, first_at_work, quantile};
 use clock::{Duration, Instant};
 use import::{Pace, StepRequests};
 use model::{Distribution, Model, RateProfile, RateSegment, Source};
+use sorted::Order;
 use stats::{Interval, Summary, share_interval};
 use study::Figure;
 use study::fit::MeasuredLoad;
@@ -197,7 +198,7 @@ impl Step {
 fn of_times(times: &[f64], share: f64) -> Option<(f64, f64)> {
     let of = |times: &[f64]| {
         let mut sorted = times.to_vec();
-        sorted.sort_by(f64::total_cmp);
+        sorted.order_by(f64::total_cmp);
         quantile(0, &sorted, share, TAIL_PROBABILITY)
     };
     let (ms, low, high) = of(times)?;
@@ -244,6 +245,6 @@ fn replayed(starts: &[f64], warmup: f64, seconds: f64) -> Source {
         .filter(|start| *start >= 0.0);
     let all = before.chain(own.map(|start| start.max(0.0) + warmup));
     let mut times = Vec::from_iter(all.map(|start| Instant::ZERO + Duration::from_secs_f64(start)));
-    times.sort_unstable();
+    times.order();
     Source::Times(times)
 }

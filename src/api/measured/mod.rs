@@ -13,6 +13,7 @@ pub(crate) use steps::{Step, Steps};
 use crate::questions::import::read;
 use crate::{Error, Project};
 use model::{Model, Workload};
+use sorted::Order;
 use stats::student_t_quantile;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -158,7 +159,7 @@ impl Traced {
     /// `beyond` requests exceed are left out, and so are those whose interval reaches requests without a trace.
     pub(crate) fn quantiles(&self, latency_ms: &[f64], beyond: usize, tail: f64) -> Vec<Quantile> {
         let mut sorted = latency_ms.to_vec();
-        sorted.sort_by(f64::total_cmp);
+        sorted.order_by(f64::total_cmp);
         let count = (self.left_out() + sorted.len()) as f64;
         // The product may be a little less than the whole number that it stands for.
         let enough = |share: f64| count * (1.0 - share) + 1e-9 >= beyond as f64;

@@ -1,6 +1,7 @@
 //! Finds the workload that a load test means by the name of a request.
 
 use model::Model;
+use sorted::Order;
 
 const METHODS: [&str; 7] = ["get", "post", "put", "patch", "delete", "head", "options"];
 
@@ -50,7 +51,7 @@ pub fn workload(model: &Model, request: &str) -> Option<usize> {
             .enumerate()
             .filter_map(|(at, distance)| Some((distance?, at))),
     );
-    close.sort_unstable();
+    close.order();
     match close[..] {
         [(first, _), (second, _), ..] if first == second => None,
         _ => close.first().map(|(_, at)| *at),

@@ -3,6 +3,7 @@
 use super::{names, target_of};
 use import::{LoadStep, LoadSteps, StepRequests};
 use model::{Model, Set};
+use sorted::Order;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Of more steps, so many are taken.
@@ -70,7 +71,7 @@ impl Steps {
             .all
             .iter()
             .all(|step| step.measured.is_traced || users(step) > 0);
-        steps.all.sort_by(|a, b| {
+        steps.all.order_by(|a, b| {
             let [a, b] = [a, b].map(|step| {
                 (
                     if is_closed { users(step) } else { 0 },

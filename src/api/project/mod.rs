@@ -24,6 +24,7 @@ const HEAD: usize = 64 * 1024;
 /// requests name. Files are read anew for each question. A clone shares their contents.
 #[derive(Clone)]
 pub struct Project {
+    #[doc(hidden)]
     pub file: PathBuf,
     pub(crate) sets: Vec<Set>,
     pub(crate) registry: Registry,

@@ -24,6 +24,7 @@ pub struct StabilityLoad(pub(crate) LoadLevel);
 #[derive(Clone, PartialEq, Debug)]
 pub struct Vary {
     pub(crate) path: String,
+    #[doc(hidden)]
     pub values: Vec<String>,
 }
 

@@ -8,8 +8,10 @@ use std::str::FromStr;
 #[derive(Clone, PartialEq, Debug)]
 pub struct Variant {
     /// Its name, if it has one.
+    #[doc(hidden)]
     pub name: Option<String>,
     /// At least one.
+    #[doc(hidden)]
     pub sets: Vec<Set>,
 }
 

@@ -1,6 +1,6 @@
 //! Gives calls the settings that their caller has for all of them, and those that its HTTP client has by itself.
 
-use std::collections::BTreeSet;
+use sorted::SortedSet;
 use system::data::EndpointKind;
 use system::notation::guess::one_of;
 use system::{CallSettings, Calls, Client, Origin, Slot, System};
@@ -18,7 +18,7 @@ pub(super) fn add(system: &mut System) {
         .filter(|service| service.client != Client::default())
     {
         let client = &service.client;
-        for (to, endpoint) in BTreeSet::from_iter(service.calls()) {
+        for (to, endpoint) in SortedSet::from_iter(service.calls()) {
             let Some(callee) = system.find(to) else {
                 continue;
             };
@@ -39,7 +39,7 @@ pub(super) fn add(system: &mut System) {
                 known.from.is_some() && known.fits(&service.name, to, endpoint).is_some()
             });
             let taken =
-                BTreeSet::from_iter(own.flat_map(|known| &known.layers).map(|(slot, _)| *slot));
+                SortedSet::from_iter(own.flat_map(|known| &known.layers).map(|(slot, _)| *slot));
             let mut settings = CallSettings::between(&service.name, to);
             settings.endpoint = Some(endpoint.to_owned());
             let layers = client

@@ -2,14 +2,14 @@
 //! only with parts of other traces, or repeated identifiers.
 
 use super::brokers::Producer;
-use std::collections::{BTreeMap, BTreeSet};
+use sorted::{Order, SortedMap, SortedSet};
 use system::{Sourced, Step, System};
 
 type EndpointName = (String, String);
 
 /// Leaves out the calls that close a cycle from which no request would come back.
 pub fn cut(system: &mut System) {
-    let mut positions: BTreeMap<EndpointName, usize> = BTreeMap::new();
+    let mut positions: SortedMap<EndpointName, usize> = SortedMap::new();
     let mut calls = Vec::new();
     for service in &system.services {
         for endpoint in &service.endpoints {
@@ -49,7 +49,7 @@ fn always_runs(step: &Step) -> bool {
 /// The calls that lead back to an endpoint on the way to them, found depth first.
 fn closing(
     calls: &[Vec<EndpointName>],
-    positions: &BTreeMap<EndpointName, usize>,
+    positions: &SortedMap<EndpointName, usize>,
 ) -> Vec<(usize, EndpointName)> {
     #[derive(Clone, Copy, PartialEq)]
     enum CycleSearch {
@@ -111,7 +111,7 @@ fn remove(steps: &mut Vec<Step>, to: &EndpointName) {
 
 /// The links of each service, without those that would send a request in a cycle.
 pub(crate) fn acyclic_links(system: &mut System) -> Vec<Vec<String>> {
-    let mut positions: BTreeMap<String, usize> = BTreeMap::new();
+    let mut positions: SortedMap<String, usize> = SortedMap::new();
     for (at, service) in system.services.iter().enumerate() {
         positions.insert(service.name.clone(), at);
     }
@@ -125,7 +125,7 @@ pub(crate) fn acyclic_links(system: &mut System) -> Vec<Vec<String>> {
             links.push((!service.passes_to(&link.value), from, link.value.clone()));
         }
     }
-    links.sort_by_key(|(is_other, _, _)| *is_other);
+    links.order_by_key(|(is_other, _, _)| *is_other);
     for (_, from, to) in links {
         let Some(place) = positions.get(&to) else {
             continue;
@@ -148,7 +148,7 @@ pub(crate) fn acyclic_links(system: &mut System) -> Vec<Vec<String>> {
 /// Leaves out the configured calls by which a consumer would fill its own queue again, so that no message ever ends.
 pub(crate) fn cut_through_queues(producers: &[Producer], system: &mut System) {
     let names = system.names_of(|_| true);
-    let positions = BTreeMap::from_iter(names.iter().zip(0..));
+    let positions = SortedMap::from_iter(names.iter().zip(0..));
     let position = |name: &String| positions.get(name).copied();
     let mut links = vec![Vec::new(); names.len()];
     let mut deliveries = Vec::new();
@@ -185,7 +185,7 @@ pub(crate) fn cut_through_queues(producers: &[Producer], system: &mut System) {
 }
 
 fn leads_to(links: &[Vec<usize>], from: usize, to: usize) -> bool {
-    let mut seen = BTreeSet::new();
+    let mut seen = SortedSet::new();
     let mut inside = vec![from];
     while let Some(at) = inside.pop() {
         if at == to {

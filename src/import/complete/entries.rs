@@ -1,6 +1,6 @@
 //! Which services get requests from users, where no recording shows it, and what to ask about the others.
 
-use std::collections::BTreeMap;
+use sorted::{Order, SortedMap};
 use system::notation::names;
 use system::roles::is_front;
 use system::{Origin, Service, Step, System};
@@ -139,7 +139,7 @@ pub(super) fn ask_for_callers(idle: &[String], guessed: &[String], system: &mut 
         let how = "It has no port, so nothing can call it. If it makes calls by itself, give it a workload.";
         system.ask(&format!("Is {name} a source of load?"), how);
     }
-    others.sort_by_key(|service| !service.is_application());
+    others.order_by_key(|service| !service.is_application());
     let mut names = Vec::from_iter(others.into_iter().map(|service| service.name));
     if !names.is_empty() {
         let how = "No file shows it. Import traces or metrics, too, or add the calls to the model.";
@@ -153,7 +153,7 @@ pub(super) fn ask_for_callers(idle: &[String], guessed: &[String], system: &mut 
 
 /// Says what configuration cannot show, or which calls no recording has shown.
 pub(super) fn ask_about_guesses(system: &mut System) {
-    let mut calls = BTreeMap::new();
+    let mut calls = SortedMap::new();
     for from in &system.services {
         calls.extend(
             from.calls()

@@ -1,23 +1,23 @@
 //! The mean time and the rate of each endpoint, as its steps give them without any queueing.
 
-use std::collections::BTreeMap;
+use sorted::SortedMap;
 use system::{Step, System};
 
 /// Requests that pass more services than this are not followed.
 const MAX_DEPTH: usize = 64;
 
 /// By service and endpoint.
-type ByEndpoint = BTreeMap<(String, String), f64>;
+type ByEndpoint = SortedMap<(String, String), f64>;
 
 #[derive(Default)]
 pub(super) struct Flow {
     /// In nanoseconds.
     times: ByEndpoint,
     /// By caller and callee: the nanoseconds of the round trip.
-    links: BTreeMap<(String, String), f64>,
+    links: SortedMap<(String, String), f64>,
     rates: ByEndpoint,
     /// By caller and callee: the calls per second.
-    pub(super) calls: BTreeMap<(String, String), f64>,
+    pub(super) calls: SortedMap<(String, String), f64>,
 }
 
 fn key(one: &str, other: &str) -> (String, String) {

@@ -3,6 +3,7 @@
 //! Calm latencies are the same whether a remote call is made with the connection in hand or not. The capacity is not.
 
 use super::flow::{Flow, weighted};
+use sorted::Order;
 use system::notation::names;
 use system::{GapKind, Holding, Service, Step};
 
@@ -61,7 +62,7 @@ impl Holder<'_> {
                 })
             });
             let mut longer = Vec::from_iter(longer);
-            longer.sort_by(|a, b| a.held.total_cmp(&b.held));
+            longer.order_by(|a, b| a.held.total_cmp(&b.held));
             let every = longer.len().div_ceil(MAX_COMBINATIONS);
             all = longer.into_iter().step_by(every).collect();
         }
@@ -91,7 +92,7 @@ impl Holder<'_> {
             let pairs = other.choices.iter().zip(&best.choices);
             pairs.map(|(a, b)| (a.1 - b.1).abs()).sum::<f64>() > 2.0 * NEGLIGIBLE * measured
         };
-        callees.sort_unstable();
+        callees.order();
         callees.dedup();
         let chosen = if callees.is_empty() {
             "no service".to_owned()
@@ -171,7 +172,7 @@ impl Holder<'_> {
         };
         let holds = positions(&|step| step.holds(self.store));
         let mut calls = positions(&|step| !step.holds(self.store) && step.calls_any(|_| true));
-        calls.sort_by(|a, b| {
+        calls.order_by(|a, b| {
             self.flow
                 .time(self.name, &steps[*b..=*b])
                 .total_cmp(&self.flow.time(self.name, &steps[*a..=*a]))
@@ -184,7 +185,7 @@ impl Holder<'_> {
                 .filter(|bit| subset >> bit & 1 == 1)
                 .map(|bit| calls[bit]);
             let mut inside = Vec::from_iter(chosen.chain(holds.iter().copied()));
-            inside.sort_unstable();
+            inside.order();
             let (first, last) = (inside[0], inside[inside.len() - 1]);
             // Self time beside the statements may be a `COMMIT` that has no span.
             let mut with_own = inside.clone();
@@ -195,11 +196,11 @@ impl Holder<'_> {
                 with_own = Vec::from_iter(first - before..=last + after);
             } else {
                 with_own.extend((0..steps.len()).filter(is_own));
-                with_own.sort_unstable();
+                with_own.order();
             }
             all.extend([inside, with_own]);
         }
-        all.sort_unstable();
+        all.order();
         all.dedup();
         let wider = all.iter().map(|inside| self.enclosed(steps, inside));
         [steps.to_vec()].into_iter().chain(wider).collect()

@@ -1,5 +1,6 @@
 //! Gives the queues on Kafka their preset, their brokers, and the settings of their producers and consumers.
 
+use sorted::Order;
 use system::kafka::{HEARTBEAT, INITIAL_DELAY, KafkaPart, KafkaSettings, PROTOCOL, SESSION};
 use system::notation::{guess, names, units};
 use system::{Origin, Queue, QueueKeys, Service, Site, Sourced, Step, System};
@@ -246,7 +247,7 @@ fn stated_keys(queue: &Queue, system: &mut System) -> QueueKeys {
             .filter(|settings| applies(settings, queue, system))
             .cloned(),
     );
-    all.sort_by_key(|settings| (settings.part, settings.is_stated));
+    all.order_by_key(|settings| (settings.part, settings.is_stated));
     // A queue has the settings of one producer and one consumer.
     for part in [KafkaPart::Producer, KafkaPart::Consumer] {
         let mut own = Vec::from_iter(all.extract_if(.., |settings| settings.part == part));

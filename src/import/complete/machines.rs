@@ -1,7 +1,7 @@
 //! Which services share a machine, and how many cores it has. Each machine becomes a zone of the model. What neither
 //! files nor traces say is written as an assumption with its range.
 
-use std::collections::{BTreeMap, BTreeSet};
+use sorted::{SortedMap, SortedSet};
 use system::machines::{Kind, Machine, Placement, Room, Zone};
 use system::notation::{digits, guess, names};
 use system::{Origin, Service, Sourced, System};
@@ -140,7 +140,7 @@ fn place_on_nodes(system: &mut System) {
         Kind::Node(zone) => zone.clone(),
         _ => None,
     };
-    let has_zones = BTreeSet::from_iter(nodes.iter().filter_map(label)).len() > 1;
+    let has_zones = SortedSet::from_iter(nodes.iter().filter_map(label)).len() > 1;
     let is_used = |node: &Machine| {
         let mut services = system.services.iter();
         services.any(|service| service.placement.is_on(&node.name))
@@ -150,7 +150,7 @@ fn place_on_nodes(system: &mut System) {
         .partition(|node| is_used(node) && !(has_zones && label(node).is_some()));
     let joins_pods = alike.iter().any(is_used);
     let mut taken = names::UsedNames::from_iter(pools.iter().map(|node| (node.name.clone(), 0)));
-    let (apart, mut pool_of) = (pools.len(), BTreeMap::new());
+    let (apart, mut pool_of) = (pools.len(), SortedMap::new());
     let size = |node: &Machine| {
         let cores = node.cores.as_ref().map(|cores| cores.value);
         let pods = node.max_pods.as_ref().map(|pods| pods.value);

@@ -28,7 +28,7 @@ pub(crate) use concurrency::SEE_CPU;
 pub use cpu_time::least_work;
 pub(crate) use cpu_time::work;
 
-use std::collections::BTreeSet;
+use sorted::SortedSet;
 use system::notation::names::{self, UsedNames};
 use system::roles::is_called_at_startup;
 use system::{Endpoint, Origin, Queue, Rate, Sourced, Step, System, Workload};
@@ -182,7 +182,7 @@ fn workloads(rate: Option<f64>, system: &mut System) {
     if !system.workloads.is_empty() {
         return;
     }
-    let mut called: BTreeSet<String> = BTreeSet::new();
+    let mut called: SortedSet<String> = SortedSet::new();
     for service in &system.services {
         // A service that only calls itself is called from outside.
         for (other, _) in service.calls().filter(|(other, _)| {

@@ -1,14 +1,14 @@
 //! Gives workloads the rates that metrics have recorded.
 
-use std::collections::BTreeSet;
+use sorted::{Order, SortedSet};
 use system::{Rate, Recorded, Sourced, System};
 
 /// Sets the rates of workloads to those recorded for their services, in proportion to the traces.
 pub(crate) fn apply(system: &mut System) {
     let mut recorded = std::mem::take(&mut system.recorded);
     // The rate of a service is more exact than its share of a total.
-    recorded.sort_by_key(|one| one.service.is_some());
-    let mut seen = BTreeSet::new();
+    recorded.order_by_key(|one| one.service.is_some());
+    let mut seen = SortedSet::new();
     for Recorded { service, rate } in recorded {
         let about = service.clone().unwrap_or_else(|| "rates".into());
         if !seen.insert(service.clone()) {

@@ -1,7 +1,7 @@
 //! Finds the calls that settings with an unknown name in code belong to, or asks for them.
 
 use super::flow::Flow;
-use std::collections::BTreeMap;
+use sorted::SortedMap;
 use system::notation::names;
 use system::{Service, System, Unmatched};
 
@@ -9,7 +9,7 @@ use system::{Service, System, Unmatched};
 const SAME_RATE: f64 = 0.05;
 
 pub(super) fn place(flow: &Flow, system: &mut System) {
-    let mut open: BTreeMap<String, Vec<String>> = BTreeMap::new();
+    let mut open: SortedMap<String, Vec<String>> = SortedMap::new();
     for Unmatched {
         name,
         location,

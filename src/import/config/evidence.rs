@@ -5,7 +5,7 @@ use super::files::{Caller, Files, application, authority, file_name, folder, pro
 use super::parts::{self, Application, Description, Platform, Purpose};
 use super::{Configuration, dotnet, formats, templates};
 use crate::document::Notes;
-use std::collections::{BTreeMap, BTreeSet};
+use sorted::{SortedMap, SortedSet};
 use system::notation::Words;
 use system::{System, Unreadable};
 
@@ -19,7 +19,7 @@ impl Configuration {
             .kustomizations
             .iter()
             .filter(|one| one.get("kind").peek() == "Component");
-        let components = BTreeSet::from_iter(components.map(|one| folder(one.file())));
+        let components = SortedSet::from_iter(components.map(|one| folder(one.file())));
         let purpose = |file: &str| match Purpose::of(self.files.relative(file)) {
             _ if !self.is_found(file) => Purpose::System,
             Purpose::System if components.contains(folder(file)) => Purpose::Extra,
@@ -58,7 +58,7 @@ impl Configuration {
         let aside = files
             .filter(|file| purpose(file) > limit)
             .chain(settings.map(|caller| caller.document.file()));
-        let mut unused = BTreeSet::from_iter(aside.map(str::to_owned));
+        let mut unused = SortedSet::from_iter(aside.map(str::to_owned));
         parts::leave_out(
             &unused,
             "its path is that of a test, an example or an overlay: name the file to import it",
@@ -121,7 +121,7 @@ impl Configuration {
         const CONTROLLERS: Words = Words(
             "Deployment StatefulSet DaemonSet ReplicationController Rollout DeploymentConfig",
         );
-        let mut files = BTreeMap::new();
+        let mut files = SortedMap::new();
         for object in &self.manifests.objects {
             let (file, kind, name) = (
                 object.file(),
@@ -176,15 +176,15 @@ pub(super) fn applications(
     let served = own()
         .filter(|caller| caller.format.has_profiles)
         .map(|caller| caller.document.file());
-    let served = BTreeSet::from_iter(
+    let served = SortedSet::from_iter(
         served
             .filter(|path| !is_usual(path))
             .map(folder)
             .filter(|folder| !folder.ends_with("resources")),
     );
     let routes = own().flat_map(|caller| caller.document.find_all("uri"));
-    let routed = BTreeSet::from_iter(routes.map(|uri| authority(uri.peek()).to_ascii_lowercase()));
-    let mut all: BTreeMap<&str, Application> = BTreeMap::new();
+    let routed = SortedSet::from_iter(routes.map(|uri| authority(uri.peek()).to_ascii_lowercase()));
+    let mut all: SortedMap<&str, Application> = SortedMap::new();
     for Caller {
         file,
         document,

@@ -3,7 +3,7 @@
 use super::document::Node;
 use super::files::Files;
 use crate::document::Notes;
-use std::collections::BTreeMap;
+use sorted::{Order, SortedMap};
 use system::notation::guess::one_of;
 use system::notation::{self, Balancer, FlowMap, names};
 use system::{CallSettings, Origin, Slot, System};
@@ -36,14 +36,14 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
     }
     // An entry without a service is the least specific.
     let mut entries: Vec<&Node> = document.get("methodConfig").items().iter().collect();
-    entries.sort_by_key(|entry| {
+    entries.order_by_key(|entry| {
         entry
             .get("name")
             .items()
             .iter()
             .any(|name| name.get("service").str().is_empty())
     });
-    let mut by_service = BTreeMap::<String, Vec<&Node>>::new();
+    let mut by_service = SortedMap::<String, Vec<&Node>>::new();
     for methods in entries {
         let settings = method_settings(methods, budget.as_deref());
         for name in methods.get("name").items() {

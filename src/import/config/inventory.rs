@@ -3,7 +3,7 @@
 
 use super::document::unread::{failure_handling_in, harmless, is_of_container};
 use super::files::{Files, file_name};
-use std::collections::BTreeSet;
+use sorted::SortedSet;
 use std::ops::Range;
 use system::notation::Words;
 use system::roles::is_monitoring;
@@ -16,7 +16,7 @@ const UNUSED: &str = "left out, as no imported service is known to run with it; 
 pub(super) struct Inventory {
     documents: Vec<Document>,
     /// The names that any file uses as `${NAME}`.
-    placeholders: BTreeSet<String>,
+    placeholders: SortedSet<String>,
 }
 
 struct Document {
@@ -79,7 +79,8 @@ impl Inventory {
     pub(super) fn close(self, files: &Files, system: &mut System) {
         // A variable is judged where a container gets it, or a setting refers to it.
         let variables = files.programs.iter().flat_map(|program| &program.variables);
-        let judged = BTreeSet::from_iter(variables.map(|(name, _)| name).chain(&self.placeholders));
+        let judged =
+            SortedSet::from_iter(variables.map(|(name, _)| name).chain(&self.placeholders));
         for Document {
             file,
             lines,

@@ -42,7 +42,7 @@ pub use recognition::{NOTHING_KNOWN, is_settings_file};
 
 use document::unread;
 use files::{Caller, Files};
-use std::collections::BTreeSet;
+use sorted::SortedSet;
 use system::notation::names;
 use system::{Origin, System, Unreadable};
 
@@ -57,7 +57,7 @@ pub struct Configuration {
     callers: Vec<Caller>,
     kustomizations: Vec<Node>,
     /// The namespaces of all objects, imported or not.
-    namespaces: BTreeSet<String>,
+    namespaces: SortedSet<String>,
     /// File and line of each document that nothing reads.
     unknown: Vec<String>,
     /// Answers of Prometheus that are not strict JSON, as such, with their files.

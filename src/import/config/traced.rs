@@ -1,16 +1,16 @@
 //! Finds the service of the traces that runs in a container, which often has another name.
 
 use super::document::Node;
-use std::collections::BTreeMap;
+use sorted::SortedMap;
 use system::notation::names;
 use system::{System, roles};
 
 /// The services of traces, by the names that containers may have.
 pub(super) struct Traced {
     /// Those that traces report for themselves and for their platform; `None` if several services have the same.
-    names: BTreeMap<String, Option<String>>,
+    names: SortedMap<String, Option<String>>,
     /// The number of containers of each kind of data store.
-    stores: BTreeMap<&'static str, usize>,
+    stores: SortedMap<&'static str, usize>,
     /// The store that traces could only call after its caller, if there is exactly one.
     unnamed_store: Option<String>,
 }
@@ -28,7 +28,7 @@ impl Traced {
     /// `images` are those of all containers.
     pub(super) fn new<'a>(system: &System, images: impl Iterator<Item = &'a str>) -> Self {
         let traced = || system.services.iter().filter(|service| service.is_traced());
-        let mut names: BTreeMap<String, Option<String>> = BTreeMap::new();
+        let mut names: SortedMap<String, Option<String>> = SortedMap::new();
         for service in traced() {
             for alias in &service.aliases {
                 let own = Some(service.name.clone());
@@ -37,7 +37,7 @@ impl Traced {
             }
         }
         names.extend(traced().map(|service| (service.name.clone(), Some(service.name.clone()))));
-        let mut stores = BTreeMap::new();
+        let mut stores = SortedMap::new();
         for name in images.filter_map(roles::store).flatten() {
             *stores.entry(*name).or_default() += 1;
         }

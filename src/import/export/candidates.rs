@@ -4,6 +4,7 @@ use super::file::{Edit, File, Line};
 use super::numbers::{self, Fractions, Number};
 use super::values::Value;
 use model::Dimension;
+use sorted::Order;
 use std::rc::Rc;
 use system::notation::Words;
 
@@ -81,7 +82,7 @@ pub(super) fn ranked(
             }
         }
     }
-    all.sort_by_key(|(rank, _)| *rank);
+    all.order_by_key(|(rank, _)| *rank);
     all.into_iter().map(|(_, it)| it).take(MOST).collect()
 }
 
@@ -158,7 +159,7 @@ impl Candidate {
             (it.at, text)
         };
         let mut changed = Vec::from_iter(twins.iter().chain([&self]).map(changed));
-        changed.sort();
+        changed.order();
         changed.dedup_by_key(|(at, _)| *at);
         let (line, range) = (&lines[self.at].text, &self.number.range);
         let is_around = |quote: &&str| {

@@ -23,7 +23,8 @@ pub(crate) use record::Record;
 use file::File;
 use model::Sources;
 use search::{Failure, Search, State};
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use sorted::{Order, SortedMap, SortedSet};
+use std::collections::VecDeque;
 use std::rc::Rc;
 use system::Note;
 use system::notation::names::shown;
@@ -132,7 +133,7 @@ impl Exporter {
             again,
             edits: Vec::new(),
         });
-        let mut failed = BTreeMap::new();
+        let mut failed = SortedMap::new();
         // A value whose edit changes others is tried again at the end, with further edits for those. So is an illegal one,
         // as another edit may raise its limit.
         let mut open = VecDeque::from_iter(goals.iter().map(|key| (key, false)));
@@ -253,7 +254,7 @@ impl Exporter {
                 .cloned(),
         );
         // Layers change their names with the retry that comes or goes.
-        goals.sort_by_key(|key| !key.1.contains("retry"));
+        goals.order_by_key(|key| !key.1.contains("retry"));
         let mut target = known.clone();
         for key in &goals {
             target.remove(key);
@@ -271,13 +272,13 @@ impl Exported {
     /// Lists the values that have no edit. A line of the model that has none for several is listed as a whole.
     fn list(
         &mut self,
-        failed: &BTreeMap<&Key, String>,
+        failed: &SortedMap<&Key, String>,
         target: &Values,
         known: &Values,
         model: &Sources,
     ) {
         let value = |key: &Key| target.get(key).or(known.get(key));
-        let mut lines = BTreeMap::<String, Vec<_>>::new();
+        let mut lines = SortedMap::<String, Vec<_>>::new();
         for (key, why) in failed {
             let is_order = key.1 == ORDER && values::is_call(&key.0);
             if (!is_order || failed.keys().filter(|other| other.0 == key.0).count() == 1)
@@ -326,7 +327,7 @@ impl Exported {
             }));
         }
         self.changes
-            .sort_by(|a, b| (&a.file, a.line).cmp(&(&b.file, b.line)));
+            .order_by(|a, b| (&a.file, a.line).cmp(&(&b.file, b.line)));
         for (file, lines) in files
             .iter()
             .zip(&state.texts)
@@ -368,7 +369,7 @@ impl Exported {
 
     /// Notes the defaults that come with the edits, and the services of which they change one version.
     fn add_consequences(&mut self, first: &again::Again, last: &again::Again, goals: &[Key]) {
-        let (origins, mut notes) = (Origins::new(last.text()), BTreeSet::new());
+        let (origins, mut notes) = (Origins::new(last.text()), SortedSet::new());
         for key in values::differences(&first.values, &last.values) {
             let Some(value) = last.values.get(key) else {
                 continue;

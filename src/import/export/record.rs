@@ -4,7 +4,7 @@
 use super::values::{self, Values};
 use config::Configuration;
 use model::Sources;
-use std::collections::{BTreeMap, BTreeSet};
+use sorted::{SortedMap, SortedSet};
 use system::notation::checksum::letters;
 use system::{Client, System};
 
@@ -37,14 +37,14 @@ pub(crate) struct Record {
     pub(super) files: Vec<(String, Role, String)>,
     pub(super) namespaces: Vec<String>,
     /// The services that were known before the configuration was read: whether each is a store, and its other names.
-    pub(super) traced: BTreeMap<String, (bool, Vec<String>)>,
+    pub(super) traced: SortedMap<String, (bool, Vec<String>)>,
     /// The traced method and path, by `SERVICE.ENDPOINT`.
-    pub(super) routes: BTreeMap<String, String>,
+    pub(super) routes: SortedMap<String, String>,
     /// The services that names in code stand for, where the configuration does not show it.
-    pub(super) aliases: BTreeMap<String, String>,
+    pub(super) aliases: SortedMap<String, String>,
     /// The services whose spans name Apache HttpClient.
     pub(super) with_apache: Vec<String>,
-    pub(super) sums: BTreeSet<String>,
+    pub(super) sums: SortedSet<String>,
 }
 
 impl Record {
@@ -85,7 +85,7 @@ impl Record {
         for (word, is_store) in [("traced", false), ("stores", true)] {
             let own = self.traced.iter().filter(|(_, it)| it.0 == is_store);
             let names = Vec::from_iter(own.map(|(name, (_, aliases))| {
-                let others = BTreeSet::from_iter(aliases.iter().filter(|it| *it != name));
+                let others = SortedSet::from_iter(aliases.iter().filter(|it| *it != name));
                 (others.iter()).fold(name.clone(), |all, alias| format!("{all}={alias}"))
             }));
             lines.extend(names.chunks(6).map(|it| format!("{word} {}", it.join(" "))));
@@ -149,17 +149,17 @@ impl Record {
 
     /// The number of its values at whose places none of these is.
     pub(super) fn missing<'a>(&self, sums: impl Iterator<Item = &'a String>) -> usize {
-        let places = BTreeSet::from_iter(sums.map(|sum| &sum[..OF_PLACE]));
+        let places = SortedSet::from_iter(sums.map(|sum| &sum[..OF_PLACE]));
         let is_missing = |sum: &&String| !places.contains(&sum[..OF_PLACE]);
         self.sums.iter().filter(is_missing).count()
     }
 }
 
 /// The checksum of each item. One that is assumed as a whole has the same with any guess.
-pub(super) fn sums(all: &Values, sources: &Sources) -> BTreeMap<String, String> {
+pub(super) fn sums(all: &Values, sources: &Sources) -> SortedMap<String, String> {
     let assumed = sources.assumptions().iter().flat_map(|it| &it.paths);
-    let assumed = BTreeSet::from_iter(assumed);
-    let mut texts = BTreeMap::<&String, String>::new();
+    let assumed = SortedSet::from_iter(assumed);
+    let mut texts = SortedMap::<&String, String>::new();
     for ((item, name), value) in all.iter().filter(|(key, _)| !values::is_experiment(&key.0)) {
         let text = texts.entry(item).or_default();
         if !assumed.contains(item) {

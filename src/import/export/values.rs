@@ -4,14 +4,14 @@
 use config::{Node, yaml};
 use model::{Dimension, Sources, parse_quantity};
 use serde_json::Value as Json;
-use std::collections::{BTreeMap, BTreeSet};
+use sorted::{SortedMap, SortedSet};
 
 /// The name of the value that lists the layers of a call.
 pub(super) const ORDER: &str = "";
 
 /// A line of an imported model, or all layers of a call; and a value within that.
 pub(super) type Key = (String, String);
-pub(super) type Values = BTreeMap<Key, Value>;
+pub(super) type Values = SortedMap<Key, Value>;
 
 #[derive(Clone, Debug)]
 pub(super) struct Value {
@@ -63,7 +63,7 @@ pub(super) fn is_same(one: Option<&Value>, other: Option<&Value>) -> bool {
 
 /// The keys whose values differ.
 pub(super) fn differences<'a>(one: &'a Values, other: &'a Values) -> Vec<&'a Key> {
-    let keys = BTreeSet::from_iter(one.keys().chain(other.keys())).into_iter();
+    let keys = SortedSet::from_iter(one.keys().chain(other.keys())).into_iter();
     keys.filter(|key| !is_same(one.get(key), other.get(key)))
         .collect()
 }
@@ -108,7 +108,7 @@ pub(super) fn take_calls(steps: &mut Json, calls: &mut Vec<(String, Json)>) {
 /// All values that describe the system, its load and its faults.
 pub(super) fn of(sources: &Sources) -> Values {
     let section = |name| sources.json(name).unwrap_or_default();
-    let (mut all, mut calls) = (Values::new(), BTreeMap::<String, Vec<_>>::new());
+    let (mut all, mut calls) = (Values::new(), SortedMap::<String, Vec<_>>::new());
     let at = |base: &str, service: &str| Value {
         text: String::new(),
         base: base.to_owned(),
@@ -171,7 +171,7 @@ pub(super) fn of(sources: &Sources) -> Values {
     }
     let policies = section("policies");
     for (from, calls) in calls {
-        let mut seen = BTreeMap::<String, Vec<Json>>::new();
+        let mut seen = SortedMap::<String, Vec<Json>>::new();
         for (target, policy) in calls.into_iter().filter(|(_, policy)| !policy.is_null()) {
             let others = seen.entry(target.clone()).or_default();
             if !others.contains(&policy) {

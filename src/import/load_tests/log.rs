@@ -2,6 +2,7 @@
 
 use super::stretches::{self, Tick};
 use super::{Found, NO_REQUEST};
+use sorted::Order;
 use std::collections::BTreeMap;
 use system::notation::median;
 use system::notation::requests;
@@ -92,7 +93,7 @@ impl Log {
 
     /// Its steps.
     pub(super) fn steps(mut self) -> Result<Found, ParseError> {
-        self.requests.sort_by(|a, b| a.start.total_cmp(&b.start));
+        self.requests.order_by(|a, b| a.start.total_cmp(&b.start));
         let Some((first, last)) = self.requests.first().zip(self.requests.last()) else {
             return Err(ParseError::of_file(NO_REQUEST));
         };

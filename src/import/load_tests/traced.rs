@@ -1,6 +1,7 @@
 //! Traces as steps: those of several loads, or the one load beside a load test.
 
 use super::log::{Log, Outcome, Request};
+use sorted::Order;
 use system::{LoadStep, System};
 
 /// Traces are of several loads if two steps with so many requests differ by this factor.
@@ -26,7 +27,7 @@ pub fn add_traced(system: &mut System) {
             });
         }
     }
-    log.requests.sort_by(|a, b| a.start.total_cmp(&b.start));
+    log.requests.order_by(|a, b| a.start.total_cmp(&b.start));
     let whole = log.step(&log.requests, traced.seconds, &|_| None);
     let mut steps = log.steps().map(|found| found.steps).unwrap_or_default();
     steps.retain(|step| step.rate() * step.seconds >= REQUESTS);

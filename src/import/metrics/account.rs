@@ -6,7 +6,7 @@ use super::labels;
 use super::members;
 use super::series::{Series, rate};
 use super::traffic::{Routes, SKEW, Traffic, counters};
-use std::collections::{BTreeMap, BTreeSet};
+use sorted::{SortedMap, SortedSet};
 use system::notation::{Words, digits, names};
 use system::{GapKind, MetricUse, Origin, System};
 
@@ -14,7 +14,7 @@ use system::{GapKind, MetricUse, Origin, System};
 /// of a service's, may be those of users.
 const MAX_PROBES: f64 = 10.0;
 
-fn line(service: &str, metric: &str, routes: BTreeSet<String>, all: &[&Series]) -> MetricUse {
+fn line(service: &str, metric: &str, routes: SortedSet<String>, all: &[&Series]) -> MetricUse {
     let metric = if metric.is_empty() {
         &all[0].file
     } else {
@@ -31,7 +31,7 @@ fn line(service: &str, metric: &str, routes: BTreeSet<String>, all: &[&Series]) 
 
 /// A line for each metric in these routes.
 fn used(service: &str, routes: &Routes<'_>) -> Vec<MetricUse> {
-    let mut metrics: BTreeMap<&str, (BTreeSet<String>, Vec<&Series>)> = BTreeMap::new();
+    let mut metrics: SortedMap<&str, (SortedSet<String>, Vec<&Series>)> = SortedMap::new();
     for ((route, _), tally) in routes
         .iter()
         .filter(|(_, tally)| !tally.counters().is_empty())
@@ -53,8 +53,8 @@ fn left_out((service, metric): &(String, &str), all: &[(String, &Series)]) -> Me
 
 /// Says which metric each service has its requests from, and which were left out.
 pub(super) fn add(traffic: &Traffic<'_>, system: &mut System) {
-    let mut served: BTreeMap<&str, f64> = BTreeMap::new();
-    let mut read = BTreeSet::new();
+    let mut served: SortedMap<&str, f64> = SortedMap::new();
+    let mut read = SortedSet::new();
     for (service, routes) in &traffic.served {
         let service = service.as_deref().unwrap_or_default();
         system.account.used.extend(used(service, routes));
@@ -72,7 +72,7 @@ pub(super) fn add(traffic: &Traffic<'_>, system: &mut System) {
         );
     }
     let is_read = |(service, metric): &(String, &str)| read.contains(&(service, metric));
-    let mut probing: BTreeMap<&str, f64> = BTreeMap::new();
+    let mut probing: SortedMap<&str, f64> = SortedMap::new();
     for (key @ (service, _), all) in traffic.probes.iter().filter(|(key, _)| is_read(key)) {
         let probes = left_out(key, all);
         let (routes, shown) = (probes.routes.join(", "), digits(probes.rate));
@@ -132,7 +132,7 @@ fn add_unmatched(system: &mut System) {
         .iter()
         .map(|unused| unused.service.clone());
     let unknown =
-        BTreeSet::from_iter(services.filter(|name| {
+        SortedSet::from_iter(services.filter(|name| {
             !name.is_empty() && system.find(name).is_none() && !members::is_tool(name)
         }));
     if !unknown.is_empty() {
@@ -148,7 +148,7 @@ fn add_unmatched(system: &mut System) {
 /// Names the services of which the metrics lack the requests, the CPU usage or the instances.
 pub(super) fn add_missing(traffic: &Traffic<'_>, cpu: &Cpu<'_>, system: &mut System) {
     let is_served = |name: &str| traffic.served.contains_key(&Some(name.to_owned()));
-    let mut counted = BTreeSet::from_iter(traffic.sent.keys().map(|(_, callee)| callee));
+    let mut counted = SortedSet::from_iter(traffic.sent.keys().map(|(_, callee)| callee));
     counted.extend(traffic.passed.keys().map(|(gateway, _)| gateway));
     let silent = system.names_of(|service| {
         let name = &service.name;

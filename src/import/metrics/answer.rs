@@ -4,6 +4,7 @@ use super::meaning::Meaning;
 use super::named::NamedMetric;
 use super::store::{NAME, Raw, Store};
 use recordings::prometheus::{Answer, Native, Values};
+use sorted::Order;
 use std::rc::Rc;
 use system::{Gap, GapKind};
 
@@ -98,7 +99,7 @@ fn as_classic(values: &Values, query: &str, named: &[NamedMetric]) -> Vec<Raw> {
     };
     let buckets = histograms.iter().flat_map(|(_, native)| &native.buckets);
     let mut bounds = Vec::from_iter(buckets.flat_map(|(_, low, high, _)| [low.0, high.0]));
-    bounds.sort_by(f64::total_cmp);
+    bounds.order_by(f64::total_cmp);
     bounds.dedup();
     let up_to = |bound: f64| {
         series("_bucket", Some(bound), &|native| {

@@ -6,7 +6,7 @@ use super::operations::{Operation, Operations};
 use super::regression::{self, divide};
 use super::series::{Period, Series};
 use super::traffic::{self, SKEW, Traffic};
-use std::collections::BTreeMap;
+use sorted::SortedMap;
 use system::System;
 use system::notation::{percent, requests};
 
@@ -314,8 +314,8 @@ fn counted_callers<'a>(
     operations: &Operations<'_>,
     traffic: &'a Traffic<'_>,
     windows: &[Period],
-) -> BTreeMap<&'a str, BTreeMap<&'a str, Vec<f64>>> {
-    let mut counted: BTreeMap<&str, BTreeMap<&str, _>> = BTreeMap::new();
+) -> SortedMap<&'a str, SortedMap<&'a str, Vec<f64>>> {
+    let mut counted: SortedMap<&str, SortedMap<&str, _>> = SortedMap::new();
     for ((caller, callee), routes) in traffic.calls() {
         if !operations.of(caller).is_empty() {
             let counts = traffic::counts(routes, windows);
@@ -326,8 +326,8 @@ fn counted_callers<'a>(
 }
 
 /// By service: those whose files name it, or name a proxy in front of it.
-fn named_callers(system: &System) -> BTreeMap<String, Vec<String>> {
-    let mut callers: BTreeMap<String, Vec<String>> = BTreeMap::new();
+fn named_callers(system: &System) -> SortedMap<String, Vec<String>> {
+    let mut callers: SortedMap<String, Vec<String>> = SortedMap::new();
     for service in &system.services {
         for callee in service
             .callees

@@ -5,7 +5,7 @@ use super::naming::Naming;
 use super::series::{Period, Series, in_each, seconds, total};
 use super::store::Recording;
 use super::timeline::windows;
-use std::collections::BTreeMap;
+use sorted::SortedMap;
 use system::notation::{Words, digits};
 use system::{GapKind, Origin, Service, Sourced, System, roles};
 
@@ -21,7 +21,7 @@ pub(super) struct Usage<'a> {
 /// A rollout, and scrapes at different times, explain a usage of up to this multiple of the limit.
 const MAX_EXCESS: f64 = 1.1;
 
-pub(super) type Cpu<'a> = BTreeMap<String, Usage<'a>>;
+pub(super) type Cpu<'a> = SortedMap<String, Usage<'a>>;
 
 impl Usage<'_> {
     /// The cores in use. If it was measured at another time, its mean stands for these windows.
@@ -81,15 +81,15 @@ pub(super) fn of_services<'a>(
     recording: &'a Recording,
     fact: Fact,
     naming: &Naming<'_>,
-) -> BTreeMap<String, Vec<&'a Series>> {
-    let mut services = BTreeMap::new();
+) -> SortedMap<String, Vec<&'a Series>> {
+    let mut services = SortedMap::new();
     for (metric, all) in recording.stating(fact) {
         let has_containers = metric.starts_with("container_") || metric == GUESSED_CPU;
         let has_containers = has_containers && all.iter().any(is_of_container);
         let is_sum = |series: &Series| {
             series.label("id").or(series.label("pod")).is_some() && !is_of_container(series)
         };
-        let mut own: BTreeMap<String, Vec<&Series>> = BTreeMap::new();
+        let mut own: SortedMap<String, Vec<&Series>> = SortedMap::new();
         for series in all
             .iter()
             .filter(|series| !(has_containers && is_sum(series) || is_of_sidecar(series)))
@@ -175,8 +175,8 @@ pub(super) fn crowding(
     cpu: &Cpu<'_>,
     windows: &[Period],
     system: &System,
-) -> BTreeMap<String, f64> {
-    let mut used: BTreeMap<&str, f64> = BTreeMap::new();
+) -> SortedMap<String, f64> {
+    let mut used: SortedMap<&str, f64> = SortedMap::new();
     let mut own = Vec::new();
     for (service, usage) in cpu
         .iter()
@@ -204,7 +204,7 @@ pub(super) fn crowding(
             libm::pow(used.get(&*machine.name)? / cores, cores.max(1.0)),
         ))
     });
-    let of_machines = BTreeMap::from_iter(of_machines);
+    let of_machines = SortedMap::from_iter(of_machines);
     let chance =
         |(service, machines, cores, throttled): (&Service, &[String], f64, Option<f64>)| {
             let limit = service.cores.as_ref().filter(|_| throttled.is_none());

@@ -3,7 +3,7 @@
 
 use super::handlers::Evidence;
 use super::timeline::merged;
-use std::collections::BTreeMap;
+use sorted::SortedMap;
 use system::notation::names::{self, UsedNames};
 use system::notation::percent;
 use system::{Endpoint, GapKind, Origin, Sourced, Step, System};
@@ -13,7 +13,7 @@ const MIN_REFUSED: f64 = 0.005;
 
 pub(super) fn add(evidence: &Evidence<'_>, system: &mut System) {
     let calm = merged(&evidence.timeline.calm);
-    let mut taken: BTreeMap<&str, UsedNames> = BTreeMap::new();
+    let mut taken: SortedMap<&str, UsedNames> = SortedMap::new();
     for ((gateway, service), routes) in &evidence.traffic.passed {
         let sum = |all: &mut dyn Iterator<Item = (f64, f64)>| {
             all.fold((0.0, 0.0), |sum, (count, failing)| {

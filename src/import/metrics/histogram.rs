@@ -1,5 +1,6 @@
 //! Durations from their mean and their buckets. The mean is exact. Buckets are often coarse, so they give only the shape.
 
+use sorted::Order;
 use system::notation::normal_below;
 
 /// The number of durations that stand for all.
@@ -56,7 +57,7 @@ impl Times {
         let sigma = sigma(mean, &buckets);
         let mu = libm::log(mean) - sigma * sigma / 2.0;
         let mut points = Vec::from_iter(buckets.iter().flat_map(|bucket| parts(bucket, mu, sigma)));
-        points.sort_by(|(a, _), (b, _)| a.total_cmp(b));
+        points.order_by(|(a, _), (b, _)| a.total_cmp(b));
         let all: f64 = points.iter().map(|(_, weight)| weight).sum();
         let (mut samples, mut seen) = (Vec::new(), 0.0);
         for (time, weight) in points {

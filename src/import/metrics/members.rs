@@ -7,8 +7,8 @@ use super::naming;
 use super::series::Series;
 use super::store::Recording;
 use super::tally::bound;
+use sorted::{Order, SortedMap, SortedSet};
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet};
 use system::notation::{Words, names};
 use system::{Endpoint, Step, System, roles};
 
@@ -89,7 +89,7 @@ pub(super) fn all(recording: &Recording) -> Vec<Member<'_>> {
             }
         }
     }
-    all.sort_by_cached_key(|member| {
+    all.order_by_cached_key(|member| {
         let Member {
             metric, row, shape, ..
         } = *member;
@@ -128,7 +128,7 @@ pub(super) fn note_only_probes(recording: &Recording, system: &mut System) -> bo
         return false;
     };
     let routes = (all.iter()).map(|member| labels::route(member.series, member.family()));
-    let routes = Vec::from_iter(BTreeSet::from_iter(routes)).join(", ");
+    let routes = Vec::from_iter(SortedSet::from_iter(routes)).join(", ");
     let text = format!(
         "its only requests are health checks and scrapes ({routes}), which are left out: record it while it serves users"
     );
@@ -150,7 +150,7 @@ pub(super) fn outline(recording: &Recording, system: &mut System) {
         .iter()
         .filter_map(|member| naming::candidates(member.series, member.family().service).next());
     let dotted =
-        BTreeSet::from_iter(given.filter(|name| name.contains('.') && !name.contains(".svc")));
+        SortedSet::from_iter(given.filter(|name| name.contains('.') && !name.contains(".svc")));
     let dotted = names::services(&Vec::from_iter(dotted));
     let called = |name: &str| {
         dotted
@@ -159,8 +159,8 @@ pub(super) fn outline(recording: &Recording, system: &mut System) {
             .unwrap_or_else(|| names::service(names::host(name)))
     };
     // By service: the row of its first family.
-    let mut first: BTreeMap<String, usize> = BTreeMap::new();
-    let mut seen = BTreeSet::new();
+    let mut first: SortedMap<String, usize> = SortedMap::new();
+    let mut seen = SortedSet::new();
     for member in all {
         let (series, family) = (member.series, member.family());
         let is_own = !family.is_of_spans && !family.is_of_proxy;
@@ -216,7 +216,7 @@ pub(super) fn without_gateways<'a>(
     let passed = all
         .iter()
         .filter(|member| member.family().histogram == SPRING_GATEWAY);
-    let gateways = BTreeSet::from_iter(passed.filter_map(name).filter(|name| !is_traced(name)));
+    let gateways = SortedSet::from_iter(passed.filter_map(name).filter(|name| !is_traced(name)));
     all.retain(|member| {
         member.family().histogram == SPRING_GATEWAY
             || name(member).is_none_or(|name| !gateways.contains(name))

@@ -4,7 +4,7 @@ use super::families::{
     Family, OF_CALLED_ROUTE, OF_CONTAINER, OF_NAMESPACE, OF_PORT, OF_SERVICE, OF_STORE, Side,
 };
 use super::series::Series;
-use std::collections::BTreeMap;
+use sorted::{Order, SortedMap};
 use system::notation::{Words, names};
 use system::{Origin, System, roles, telling_words};
 
@@ -14,9 +14,9 @@ pub(crate) type Hosts<'a> = &'a dyn Fn(Option<&str>, &str) -> Option<String>;
 pub(super) struct Naming<'a> {
     hosts: Hosts<'a>,
     /// By port: the service that says it listens there; `None` if several do.
-    ports: BTreeMap<String, Option<String>>,
+    ports: SortedMap<String, Option<String>>,
     /// The same by the path that it serves.
-    routes: BTreeMap<String, Option<String>>,
+    routes: SortedMap<String, Option<String>>,
 }
 
 /// The namespace of the service that a series of this family is about.
@@ -53,7 +53,7 @@ fn parts(name: &str) -> Vec<&str> {
             .filter_map(move |end| name.get(start..end))
     });
     let mut runs = Vec::from_iter(runs.filter(|run| !run.is_empty()));
-    runs.sort_by_key(|run| std::cmp::Reverse(run.len()));
+    runs.order_by_key(|run| std::cmp::Reverse(run.len()));
     runs
 }
 
@@ -98,8 +98,8 @@ impl<'a> Naming<'a> {
     pub(super) fn new(hosts: Hosts<'a>) -> Self {
         Self {
             hosts,
-            ports: BTreeMap::new(),
-            routes: BTreeMap::new(),
+            ports: SortedMap::new(),
+            routes: SortedMap::new(),
         }
     }
 

@@ -7,6 +7,7 @@ use super::platform::origin;
 use super::series::{Period, Series, extent, rate, seconds, total};
 use super::store::Recording;
 use super::traffic::{Traffic, counters};
+use sorted::SortedMap;
 use system::{InUse, Pool, Sourced, System};
 
 /// `calm` are the periods from which the model has its times; without them, the whole recording counts.
@@ -58,7 +59,7 @@ pub(super) fn add(
 /// The calls per second under each name of Resilience4j. A breaker counts attempts, so it comes before a retry.
 fn add_guarded_calls(recording: &Recording, naming: &Naming<'_>, system: &mut System) {
     for (_, all) in recording.stating(Fact::GuardedCalls) {
-        let mut rates = std::collections::BTreeMap::new();
+        let mut rates = SortedMap::new();
         for series in all {
             let service = candidates(series, OF_SERVICE)
                 .find_map(|name| naming.at(series.label("namespace"), name));
@@ -66,7 +67,7 @@ fn add_guarded_calls(recording: &Recording, naming: &Naming<'_>, system: &mut Sy
                 *rates.entry(key).or_default() += rate(&[series]);
             }
         }
-        rates.append(&mut system.code_names.rates);
+        rates.extend(std::mem::take(&mut system.code_names.rates));
         system.code_names.rates = rates;
     }
 }

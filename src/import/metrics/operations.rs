@@ -6,7 +6,7 @@ use super::series::{ALWAYS, Period, in_each};
 use super::tally::Tally;
 use super::timeline::merged;
 use super::traffic::{Routes, Traffic};
-use std::collections::BTreeMap;
+use sorted::{Order, SortedMap};
 use system::System;
 use system::notation::names::{self, UsedNames};
 
@@ -34,8 +34,8 @@ pub(super) struct Operation<'a> {
 pub(super) struct Operations<'a> {
     pub(super) all: Vec<Operation<'a>>,
     /// By service: their positions.
-    pub(super) by_service: BTreeMap<String, Vec<usize>>,
-    names: BTreeMap<String, UsedNames>,
+    pub(super) by_service: SortedMap<String, Vec<usize>>,
+    names: SortedMap<String, UsedNames>,
 }
 
 impl Operation<'_> {
@@ -103,7 +103,8 @@ impl<'a> Operations<'a> {
                     routes.len()
                 ),
             );
-            routes.sort_by_cached_key(|(_, tally)| std::cmp::Reverse(tally.count(&periods) as u64));
+            routes
+                .order_by_cached_key(|(_, tally)| std::cmp::Reverse(tally.count(&periods) as u64));
             for (_, rare) in routes.split_off(MAX_ROUTES) {
                 match routes[MAX_ROUTES - 1..]
                     .iter_mut()

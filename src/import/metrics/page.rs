@@ -6,6 +6,7 @@
 use super::meaning::Description;
 use super::series::{Labels, extent};
 use super::store::{NAME, Raw, Store};
+use sorted::Order;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 use system::notation::Words;
@@ -254,7 +255,7 @@ pub(super) fn add(mut pages: Vec<Page>, one_is_enough: bool, store: &mut Store) 
     let (first, last) = extent(times.map(|at| (at, at)));
     let mut is_guessed = is_alone;
     for ((service, instance), mut pages) in processes {
-        pages.sort_by(|a, b| a.counted().total_cmp(&b.counted()));
+        pages.order_by(|a, b| a.counted().total_cmp(&b.counted()));
         for later in (1..pages.len()).rev() {
             let (before, after) = pages.split_at_mut(later);
             before[later - 1].add_zeros(&after[0]);

@@ -5,7 +5,7 @@ use super::families::Fact;
 use super::naming::Naming;
 use super::series::{ALWAYS, Series, extent, total};
 use super::store::{NAME, Recording};
-use std::collections::{BTreeMap, BTreeSet};
+use sorted::{Order, SortedMap, SortedSet};
 use system::machines::Kind;
 use system::notation::{Words, digits, percent};
 use system::{Origin, Pool, Sourced, System};
@@ -34,11 +34,11 @@ fn instance(series: &Series) -> Option<&str> {
 /// about the same thing.
 fn newest<'a>(all: impl Iterator<Item = &'a Series>, labels: Words) -> Vec<&'a Series> {
     let mut all = Vec::from_iter(all);
-    all.sort_by(|a, b| a.span().1.total_cmp(&b.span().1));
+    all.order_by(|a, b| a.span().1.total_cmp(&b.span().1));
     let by_labels = all
         .into_iter()
         .map(|series| (Vec::from_iter(series.values(labels)), series));
-    BTreeMap::from_iter(by_labels).into_values().collect()
+    SortedMap::from_iter(by_labels).into_values().collect()
 }
 
 /// The sum over the containers or pools of the instance that was seen last.
@@ -68,10 +68,10 @@ fn count_instances(all: &[&Series]) -> u32 {
         let there = all
             .iter()
             .filter(|series| (series.span().0..=series.span().1).contains(&time));
-        BTreeSet::from_iter(there.filter_map(|series| instance(series))).len() as u32
+        SortedSet::from_iter(there.filter_map(|series| instance(series))).len() as u32
     };
     let mut counts = Vec::from_iter((1..10).map(at));
-    counts.sort_unstable();
+    counts.order();
     counts[4]
 }
 
@@ -91,7 +91,7 @@ fn fill<T: PartialEq + Copy>(known: &mut Option<Sourced<T>>, found: Sourced<T>) 
 /// `servers` are the series with which services count their own requests.
 pub(super) fn add(
     recording: &Recording,
-    servers: &BTreeMap<String, Vec<&Series>>,
+    servers: &SortedMap<String, Vec<&Series>>,
     naming: &Naming<'_>,
     system: &mut System,
 ) {
@@ -110,7 +110,7 @@ pub(super) fn add(
             .map_or(1e5, |all| all[0].usual().max(1e3));
         (service, Sourced::new(value / period, origin))
     });
-    for (service, limit) in BTreeMap::from_iter(quotas.chain(values(Fact::Limit))) {
+    for (service, limit) in SortedMap::from_iter(quotas.chain(values(Fact::Limit))) {
         let found = limit.value;
         if let Some(stated) = fill(&mut system.service(&service).cores, limit)
             .filter(|it| (it / found - 1.0).abs() > 0.01)
@@ -180,12 +180,12 @@ pub(super) fn add(
 
 /// Kubernetes knows the instances best, and then cAdvisor. A server may report each of its processes.
 fn add_instances(
-    replicas: BTreeMap<String, Vec<&Series>>,
-    containers: BTreeMap<String, Vec<&Series>>,
-    servers: &BTreeMap<String, Vec<&Series>>,
+    replicas: SortedMap<String, Vec<&Series>>,
+    containers: SortedMap<String, Vec<&Series>>,
+    servers: &SortedMap<String, Vec<&Series>>,
     system: &mut System,
 ) {
-    let mut found = BTreeMap::new();
+    let mut found = SortedMap::new();
     for (service, all) in servers.iter().chain(&containers) {
         let is_sure = all[0].label("pod").or(all[0].label("name")).is_some();
         let origin = if is_sure {

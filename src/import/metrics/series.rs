@@ -1,6 +1,7 @@
 //! One series: its labels, and what it has counted between any two times.
 
 use super::families::{OF_ERROR, OF_FAILURE, OF_GRPC_STATUS, OF_HTTP_STATUS};
+use sorted::Order;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 use system::notation::{Words, median, status};
@@ -47,10 +48,10 @@ impl Series {
         mut points: Vec<(f64, f64)>,
     ) -> Self {
         // Tables may begin with the newest row.
-        points.sort_by(|(a, _), (b, _)| a.total_cmp(b));
+        points.order_by(|(a, _), (b, _)| a.total_cmp(b));
         points.dedup_by(|(a, _), (b, _)| a == b);
         let mut gaps = Vec::from_iter(points.windows(2).map(|pair| pair[1].0 - pair[0].0));
-        gaps.sort_by(f64::total_cmp);
+        gaps.order_by(f64::total_cmp);
         let spacing = gaps
             .get(gaps.len().saturating_sub(1) / 2)
             .copied()

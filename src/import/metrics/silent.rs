@@ -6,7 +6,7 @@ use super::labels;
 use super::operations::Operation;
 use super::series::seconds;
 use super::timeline::merged;
-use std::collections::BTreeMap;
+use sorted::SortedMap;
 use system::data::EndpointKind;
 use system::notation::{Distribution, names};
 use system::{CpuShare, Endpoint, IDLE, Origin, Service, Sourced, Step, System};
@@ -18,11 +18,11 @@ const LONGEST: f64 = 5e6;
 /// The silent services that others call.
 pub(super) struct Callees {
     /// By caller.
-    of: BTreeMap<String, Vec<String>>,
+    of: SortedMap<String, Vec<String>>,
     /// By callee: its calls, and their nanoseconds of CPU time if those are known.
-    calls: BTreeMap<String, (f64, Option<f64>)>,
+    calls: SortedMap<String, (f64, Option<f64>)>,
     /// By callee: the nanoseconds of all its calls.
-    times: BTreeMap<String, f64>,
+    times: SortedMap<String, f64>,
 }
 
 /// The nanoseconds of CPU time that a service uses for each request of these operations.
@@ -51,8 +51,8 @@ impl Callees {
                 && it.routes.is_empty()
                 && !it.is_broker
         };
-        let mut of: BTreeMap<String, Vec<String>> = BTreeMap::new();
-        let mut callers: BTreeMap<String, Vec<usize>> = BTreeMap::new();
+        let mut of: SortedMap<String, Vec<String>> = SortedMap::new();
+        let mut callers: SortedMap<String, Vec<usize>> = SortedMap::new();
         for caller in system
             .services
             .iter()
@@ -97,7 +97,7 @@ impl Callees {
         Self {
             of,
             calls: calls.collect(),
-            times: BTreeMap::new(),
+            times: SortedMap::new(),
         }
     }
 

@@ -3,7 +3,7 @@
 use super::families::{Family, Part};
 use super::histogram::{Bucket, Times};
 use super::series::{Period, Series, total};
-use std::collections::BTreeMap;
+use sorted::{Order, SortedMap};
 
 #[derive(Clone)]
 pub(super) struct Tally<'a> {
@@ -99,7 +99,7 @@ impl<'a> Tally<'a> {
             .of(Part::Bucket)
             .filter(|series| !series.is_of_failures());
         let mut buckets = self.buckets(good, periods);
-        buckets.sort_by(|a, b| a.high.total_cmp(&b.high));
+        buckets.order_by(|a, b| a.high.total_cmp(&b.high));
         let all: f64 = buckets.iter().map(|bucket| bucket.count).sum();
         let of = |share: f64| {
             let mut left = share * all;
@@ -114,16 +114,16 @@ impl<'a> Tally<'a> {
 
     /// Each series counts up to its bound. Histograms may have different bounds.
     fn buckets(&self, all: impl Iterator<Item = &'a Series>, periods: &[Period]) -> Vec<Bucket> {
-        let mut histograms: BTreeMap<_, Vec<(f64, f64)>> = BTreeMap::new();
+        let mut histograms: SortedMap<_, Vec<(f64, f64)>> = SortedMap::new();
         for series in all {
             let others = Vec::from_iter(series.labels.iter().filter(|(label, _)| *label != "le"));
             let up_to =
                 bound(series).map(|bound| (bound.max(0.0) * self.unit, total([series], periods)));
             histograms.entry(others).or_default().extend(up_to);
         }
-        let mut counts: BTreeMap<[u64; 2], f64> = BTreeMap::new();
+        let mut counts: SortedMap<[u64; 2], f64> = SortedMap::new();
         for mut histogram in histograms.into_values() {
-            histogram.sort_by(|(a, _), (b, _)| a.total_cmp(b));
+            histogram.order_by(|(a, _), (b, _)| a.total_cmp(b));
             let (mut low, mut below) = (0.0_f64, 0.0_f64);
             for (high, up_to) in histogram {
                 *counts.entry([low.to_bits(), high.to_bits()]).or_default() +=

@@ -2,6 +2,7 @@
 
 use super::series::{Period, Series, extent, in_each, seconds};
 use super::tally::Tally;
+use sorted::Order;
 
 /// The most windows that the estimation looks at.
 const MAX_WINDOWS: usize = 720;
@@ -81,10 +82,10 @@ impl Timeline {
         let fewer = all.chunks(all.len().div_ceil(MAX_WINDOWS).max(1));
         let fewer = Vec::from_iter(fewer.map(|row| (row[0].0, row[row.len() - 1].1)));
         let mut blocks = blocks(&fewer, &in_each(&counters, &fewer), tallies);
-        blocks.sort_by(|a, b| a.mean().total_cmp(&b.mean()));
+        blocks.order_by(|a, b| a.mean().total_cmp(&b.mean()));
         let [tenth, quarter] =
             [10, 4].map(|part| blocks.get(blocks.len() / part).map_or(0.0, Block::mean));
-        blocks.sort_by(|a, b| a.rate().total_cmp(&b.rate()));
+        blocks.order_by(|a, b| a.rate().total_cmp(&b.rate()));
         let below = |mean: f64| Vec::from_iter(blocks.iter().filter(|block| block.mean() <= mean));
         let [lowest, highest] =
             [blocks.first(), blocks.last()].map(|block| block.map_or(1.0, Block::rate));
@@ -154,7 +155,7 @@ fn joined(blocks: &[&Block]) -> Vec<Period> {
             .iter()
             .flat_map(|block| block.windows.iter().copied()),
     );
-    all.sort_by(|a, b| a.0.total_cmp(&b.0));
+    all.order_by(|a, b| a.0.total_cmp(&b.0));
     all
 }
 

@@ -7,7 +7,7 @@ use super::naming::{self, Naming};
 use super::series::{ALWAYS, Period, Series, in_each, rate, total};
 use super::store::Recording;
 use super::tally::{Tally, bound};
-use std::collections::{BTreeMap, BTreeSet};
+use sorted::{Order, SortedMap, SortedSet};
 use system::notation::{Words, names};
 use system::{GapKind, System};
 
@@ -15,20 +15,20 @@ use system::{GapKind, System};
 pub(super) const SKEW: f64 = 0.1;
 
 /// Tallies by route and the row of their family.
-pub(super) type Routes<'a> = BTreeMap<(String, usize), Tally<'a>>;
+pub(super) type Routes<'a> = SortedMap<(String, usize), Tally<'a>>;
 /// By service and metric: what has counted requests.
-type LeftOut<'a, T> = BTreeMap<(String, &'a str), Vec<T>>;
+type LeftOut<'a, T> = SortedMap<(String, &'a str), Vec<T>>;
 
 #[derive(Default)]
 pub(super) struct Traffic<'a> {
     /// By service; `None` for series that name none.
-    pub(super) served: BTreeMap<Option<String>, Routes<'a>>,
+    pub(super) served: SortedMap<Option<String>, Routes<'a>>,
     /// By caller and callee, as the caller has seen them.
-    pub(super) sent: BTreeMap<(String, String), Routes<'a>>,
+    pub(super) sent: SortedMap<(String, String), Routes<'a>>,
     /// The same as the callee has seen them, if it knows its callers.
-    pub(super) received: BTreeMap<(String, String), Routes<'a>>,
+    pub(super) received: SortedMap<(String, String), Routes<'a>>,
     /// By gateway and service: the requests from outside that it has passed on, or refused.
-    pub(super) passed: BTreeMap<(String, String), Routes<'a>>,
+    pub(super) passed: SortedMap<(String, String), Routes<'a>>,
     /// Series with their routes.
     pub(super) probes: LeftOut<'a, (String, &'a Series)>,
     pub(super) unused: LeftOut<'a, Member<'a>>,
@@ -97,7 +97,7 @@ fn add_counter<'a>(routes: &mut Routes<'a>, counter: &[Member<'a>]) -> bool {
         return false;
     }
     // Either may lack the method or the path.
-    let words = |route: &str| BTreeSet::from_iter(route.split_whitespace().map(str::to_owned));
+    let words = |route: &str| SortedSet::from_iter(route.split_whitespace().map(str::to_owned));
     let counter = Vec::from_iter(counter.iter().map(|member| {
         (
             words(&labels::route(member.series, member.family())),
@@ -160,7 +160,7 @@ impl<'a> Traffic<'a> {
         };
         let mut all = members::without_gateways(members::all(recording), &is_traced);
         // Callers may know only the port of a server.
-        all.sort_by_key(|member| member.family().side == Side::Client);
+        all.order_by_key(|member| member.family().side == Side::Client);
         let mut others = all.iter().filter(|member| member.shape.is_some());
         let has_destinations =
             others.any(|member| member.series.label("reporter") == Some("destination"));
@@ -176,10 +176,10 @@ impl<'a> Traffic<'a> {
             .filter(|it| it.name == "service")
             .map(|it| it.name.clone());
         let mut traffic = Self::default();
-        let mut notes = BTreeSet::new();
-        let mut places: BTreeMap<String, [BTreeSet<&str>; 2]> = BTreeMap::new();
+        let mut notes = SortedSet::new();
+        let mut places: SortedMap<String, [SortedSet<&str>; 2]> = SortedMap::new();
         // By service: its counters that no family names, the best first.
-        let mut other_counters: BTreeMap<Option<String>, Vec<Vec<Member<'a>>>> = BTreeMap::new();
+        let mut other_counters: SortedMap<Option<String>, Vec<Vec<Member<'a>>>> = SortedMap::new();
         for &member in &all {
             let (series, family) = (member.series, member.family());
             if let Some(why) = member
@@ -308,9 +308,8 @@ impl<'a> Traffic<'a> {
         }
         for (service, routes) in &mut traffic.served {
             let has_paths = routes.keys().any(|(route, _)| route.contains(" /"));
-            let scrapes = routes.extract_if(.., |(route, _), tally| {
-                has_paths && is_of_exporter(route, tally)
-            });
+            let scrapes =
+                routes.take_if(|(route, _), tally| has_paths && is_of_exporter(route, tally));
             for ((route, _), tally) in scrapes {
                 let probes = traffic
                     .probes
@@ -375,7 +374,7 @@ impl<'a> Traffic<'a> {
     }
 
     /// The counters of the services that count their requests themselves.
-    pub(super) fn servers(&self) -> BTreeMap<String, Vec<&'a Series>> {
+    pub(super) fn servers(&self) -> SortedMap<String, Vec<&'a Series>> {
         let is_own = |Tally { family, .. }: &Tally<'_>| !family.is_of_spans && !family.is_of_proxy;
         let served = self.served.iter();
         let own = served.filter(|(_, routes)| routes.values().all(is_own));

@@ -6,13 +6,13 @@ use super::profile;
 use super::series::{Form, Period, Series, in_each, seconds};
 use super::timeline::{merged, windows};
 use super::traffic::{self, Traffic};
-use std::collections::{BTreeMap, BTreeSet};
+use sorted::{SortedMap, SortedSet};
 use system::notation::names::{self, UsedNames};
 use system::{GapKind, LoadStep, Origin, Rate, Recorded, Sourced, StepRequests, System, Workload};
 
 /// Gives the rates that services have recorded to the workloads of other files.
 pub(super) fn add_rates(traffic: &Traffic<'_>, system: &mut System) {
-    let mut starts: BTreeMap<&str, f64> = BTreeMap::new();
+    let mut starts: SortedMap<&str, f64> = SortedMap::new();
     for series in traffic.served.values().flat_map(traffic::counters) {
         let start = starts.entry(&series.file).or_insert(f64::MAX);
         *start = start.min(series.span().0);
@@ -203,7 +203,7 @@ impl Evidence<'_> {
     fn add_unknown_callers(&self, services: Vec<&str>, system: &mut System) {
         let all = &self.operations.all;
         let mut connected =
-            BTreeSet::from_iter(self.traffic.passed.keys().map(|(_, callee)| &**callee));
+            SortedSet::from_iter(self.traffic.passed.keys().map(|(_, callee)| &**callee));
         for (caller, calls) in all.iter().zip(&self.calls.of) {
             let callees = calls.iter().map(|call| &all[call.to]);
             for callee in callees.filter(|callee| callee.seen_by.is_none() && !callee.is_job()) {

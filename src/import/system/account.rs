@@ -4,6 +4,7 @@ use super::System;
 use crate::notation::names::shown;
 use schemars::JsonSchema;
 use serde::Serialize;
+use sorted::Order;
 
 /// What an import has read from metrics.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, JsonSchema)]
@@ -76,7 +77,7 @@ impl System {
 
     /// Sorts the gaps, and makes a note of each.
     pub fn note_gaps(&mut self) {
-        self.account.gaps.sort();
+        self.account.gaps.order();
         self.account.gaps.dedup();
         for Gap { about, text, .. } in self.account.gaps.clone() {
             self.note(about, text);

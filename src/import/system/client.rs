@@ -1,7 +1,7 @@
 //! What a service does for all its calls, whichever they turn out to be.
 
 use super::{Origin, Slot, Sourced};
-use std::collections::BTreeSet;
+use sorted::SortedSet;
 
 /// The clients with which a service calls others.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -11,7 +11,7 @@ pub struct Client {
     /// What shows that it uses Apache HttpClient 5.
     pub apache: Option<Origin>,
     /// The callees that Feign has settings for.
-    pub feign_clients: BTreeSet<String>,
+    pub feign_clients: SortedSet<String>,
     /// Whether it calls other services with Feign; `None` if no file says so.
     pub has_feign: Option<bool>,
     /// The size and the longest wait of Feign's pool for each callee.

@@ -3,7 +3,7 @@
 use super::{CallSettings, Service, System, roles};
 use crate::notation::Words;
 use crate::notation::units::letters;
-use std::collections::{BTreeMap, BTreeSet};
+use sorted::{SortedMap, SortedSet};
 
 /// Words that say what a thing is, and not whom it calls.
 const GENERAL: Words = Words(
@@ -14,13 +14,13 @@ const GENERAL: Words = Words(
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct CodeNames {
     /// The user's answers: by `NAME` or `CALLER/NAME`, the service.
-    pub aliases: BTreeMap<String, String>,
+    pub aliases: SortedMap<String, String>,
     /// Those of the aliases that a file has, and the matches that need more than the configuration.
-    pub settled: BTreeMap<String, String>,
+    pub settled: SortedMap<String, String>,
     /// The settings whose callee is not known.
     pub unmatched: Vec<Unmatched>,
     /// By caller and name: the calls per second that metrics have counted under it.
-    pub rates: BTreeMap<(String, String), f64>,
+    pub rates: SortedMap<(String, String), f64>,
 }
 
 /// Settings for the calls that have a name in code.
@@ -75,7 +75,7 @@ impl System {
     pub fn named_like(&self, from: &str, name: &str) -> Option<String> {
         let singular = |name: &str| {
             let words = telling_words(name);
-            BTreeSet::from_iter(
+            SortedSet::from_iter(
                 words
                     .iter()
                     .map(|word| word.trim_end_matches('s').to_owned()),

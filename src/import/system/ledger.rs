@@ -1,7 +1,7 @@
 //! What the files have and the model lacks. Each entry ends as a note and, unless it is harmless, as a doubt.
 
 use super::{Note, System};
-use std::collections::{BTreeMap, BTreeSet};
+use sorted::{SortedMap, SortedSet};
 
 /// Every command repeats the doubts, so more than this many with one reason become a single one.
 const MAX_DOUBTS_PER_REASON: usize = 6;
@@ -25,14 +25,14 @@ pub enum Weight {
 }
 
 /// The keys of a file, each with its lines.
-type Keys = BTreeMap<String, BTreeSet<usize>>;
+type Keys = SortedMap<String, SortedSet<usize>>;
 
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Ledger {
     /// By weight and reason, and then by file.
-    left_out: BTreeMap<(Weight, String), BTreeMap<String, Keys>>,
+    left_out: SortedMap<(Weight, String), SortedMap<String, Keys>>,
     /// By file: the lines whose values are accounted for.
-    settled: BTreeMap<String, BTreeSet<usize>>,
+    settled: SortedMap<String, SortedSet<usize>>,
 }
 
 impl Ledger {
@@ -77,7 +77,7 @@ impl Ledger {
         let mut doubts = Vec::new();
         for ((_, reason), files) in self.left_out.iter().filter(|((own, _), _)| *own == weight) {
             let distinct =
-                BTreeSet::from_iter(files.values().map(|keys| Vec::from_iter(keys.keys())));
+                SortedSet::from_iter(files.values().map(|keys| Vec::from_iter(keys.keys())));
             let is_single = weight >= Weight::Container || distinct.len() > MAX_DOUBTS_PER_REASON;
             let shared =
                 is_single.then(|| with_keys(reason, distinct.into_iter().flatten().collect()));
@@ -85,7 +85,7 @@ impl Ledger {
                 let text = shared
                     .clone()
                     .unwrap_or_else(|| with_keys(reason, keys.keys().collect()));
-                let lines = BTreeSet::from_iter(keys.values().flatten());
+                let lines = SortedSet::from_iter(keys.values().flatten());
                 // Of several files, each has room for one line only.
                 let lines = lines
                     .iter()
@@ -103,7 +103,7 @@ impl Ledger {
     }
 }
 
-fn with_keys(reason: &str, keys: BTreeSet<&String>) -> String {
+fn with_keys(reason: &str, keys: SortedSet<&String>) -> String {
     let shown = keys
         .iter()
         .take(MAX_KEYS_PER_DOUBT)
@@ -122,7 +122,7 @@ fn with_keys(reason: &str, keys: BTreeSet<&String>) -> String {
 impl System {
     /// Notes all keys in the ledger with their lines.
     pub fn note_ledger(&mut self) {
-        let with_lines = |(key, lines): (&String, &BTreeSet<usize>)| {
+        let with_lines = |(key, lines): (&String, &SortedSet<usize>)| {
             let shown = Vec::from_iter(lines.iter().take(MAX_LINES).map(usize::to_string));
             let more = if lines.len() > shown.len() {
                 ", …"

@@ -49,27 +49,27 @@ pub use step::{Endpoint, Need, Step};
 
 use crate::notation::{Distribution, Words};
 use machines::{Machine, Placement, Zone};
-use std::collections::{BTreeMap, BTreeSet};
+use sorted::{SortedMap, SortedSet};
 
 /// The content of all files.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct System {
     /// The names of the files.
-    pub files: BTreeSet<String>,
+    pub files: SortedSet<String>,
     /// A service keeps its name, and only `service` adds one.
     pub services: Vec<Service>,
     /// The position of each service.
-    places: BTreeMap<String, usize>,
+    places: SortedMap<String, usize>,
     pub machines: Vec<Machine>,
     /// The node of each pod.
-    pub pods: BTreeMap<String, String>,
+    pub pods: SortedMap<String, String>,
     /// What the machines become once the system is complete.
     pub zones: Vec<Zone>,
     pub workloads: Vec<Workload>,
     /// Measurements of some workloads in traces.
     pub measured: Vec<Measured>,
     /// By position in `measured`: the name of the workload, where simulated traces have it.
-    pub measured_names: BTreeMap<usize, String>,
+    pub measured_names: SortedMap<usize, String>,
     /// Why there are traces, and no measurements.
     pub why_unmeasured: Option<&'static str>,
     pub traced: TracedArrivals,
@@ -109,10 +109,10 @@ pub struct System {
     pub open: Vec<String>,
     pub code_names: CodeNames,
     /// Caller and callee, where the evidence is too weak for a call.
-    pub possible_calls: BTreeSet<(String, String)>,
+    pub possible_calls: SortedSet<(String, String)>,
     pub ledger: ledger::Ledger,
     /// What services are called in the files, where a model cannot have that name.
-    pub originals: BTreeMap<String, String>,
+    pub originals: SortedMap<String, String>,
     /// Where values can be added to the files; only an export collects that.
     pub sites: Option<Sites>,
 }
@@ -183,7 +183,7 @@ pub struct Service {
     /// Services that it calls according to configuration; used if no trace shows its handlers.
     pub callees: Vec<Sourced<String>>,
     /// Those of the callees that are in its steps only by a guess.
-    pub assumed_calls: BTreeMap<String, Origin>,
+    pub assumed_calls: SortedMap<String, Origin>,
     /// Those of the callees to which it passes requests on, as a proxy: each request takes one. With the share of the
     /// requests if a file says it.
     pub routes: Vec<(String, Option<u32>)>,
@@ -270,7 +270,7 @@ impl Queue {
 }
 
 /// Settings that are copied to the model, by their paths below a queue.
-pub type QueueKeys = BTreeMap<&'static str, Sourced<String>>;
+pub type QueueKeys = SortedMap<&'static str, Sourced<String>>;
 
 impl Service {
     /// Its instances, and at least one.
@@ -301,7 +301,7 @@ impl Service {
     /// The services that it calls by its traces or its configuration, each once.
     pub fn all_callees(&self) -> Vec<String> {
         let configured = self.callees.iter().map(|to| &*to.value);
-        let all = BTreeSet::from_iter(configured.chain(self.calls().map(|(to, _)| to)));
+        let all = SortedSet::from_iter(configured.chain(self.calls().map(|(to, _)| to)));
         all.into_iter().map(str::to_owned).collect()
     }
 

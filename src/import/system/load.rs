@@ -2,7 +2,7 @@
 
 use super::occupancy::InUse;
 use super::origin::{Origin, Sourced};
-use std::collections::BTreeMap;
+use sorted::SortedMap;
 
 /// Why a limit that the spans of the first service show is no measurement.
 pub const CALLERS_LIMIT: &str =
@@ -20,7 +20,7 @@ pub struct Load {
     /// The requests that came to it for each one from outside.
     pub requests: f64,
     /// By callee: its calls for each request from outside.
-    pub calls: BTreeMap<String, f64>,
+    pub calls: SortedMap<String, f64>,
 
     /// The nanoseconds that 99 % of the stretches of own time stay below.
     pub long_work: f64,
@@ -33,9 +33,9 @@ pub struct Load {
     /// The most requests that one process had at a time.
     pub peak: u32,
     /// By store: the most connections that one process held.
-    pub connections: BTreeMap<String, u32>,
+    pub connections: SortedMap<String, u32>,
     /// By the name of the pool that stands for each.
-    pub call_limits: BTreeMap<String, CallLimit>,
+    pub call_limits: SortedMap<String, CallLimit>,
     pub in_use: InUse,
 }
 

@@ -3,8 +3,8 @@
 use super::{System, Weight};
 use crate::notation::names::shown;
 use recordings::redact;
+use sorted::{SortedMap, SortedSet};
 use std::borrow::Borrow;
-use std::collections::{BTreeMap, BTreeSet};
 
 /// The doubt about requests with a status that says that their callers had given up.
 pub const ABANDONED: &str = "these requests count as failures, but their callers had given up: if that was a \
@@ -92,7 +92,7 @@ impl std::fmt::Display for Unreadable {
 impl std::error::Error for Unreadable {}
 
 /// A sentence as users get it: one line, without the secrets in what it quotes. The names of these files stay whole.
-pub fn said(text: &str, files: &BTreeSet<String>) -> String {
+pub fn said(text: &str, files: &SortedSet<String>) -> String {
     /// Words of our own that look like a query, or stand where a secret could.
     const OWN: [&str; 2] = ["/config_dump?include_eds", "SERVICE"];
     let is_kept = |word: &str| {
@@ -128,7 +128,7 @@ impl System {
     fn joined(&self, notes: &[Note]) -> Vec<Note> {
         const SHOWN: usize = 12;
         let mut joined: Vec<(&str, Vec<&str>)> = Vec::new();
-        let (mut seen, mut places) = (BTreeSet::new(), BTreeMap::new());
+        let (mut seen, mut places) = (SortedSet::new(), SortedMap::new());
         for note in notes.iter().filter(|note| seen.insert(*note)) {
             let place = *places.entry(&note.text).or_insert(joined.len());
             match joined.get_mut(place) {

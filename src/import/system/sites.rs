@@ -1,6 +1,6 @@
 //! Where a value that a file leaves out could be added to it. Readers say so, and `export` writes it.
 
-use std::collections::BTreeMap;
+use sorted::SortedMap;
 
 /// What an export needs to know of the files. An import does not collect it.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -13,7 +13,7 @@ pub struct Sites {
     /// The services of which several versions run.
     pub versioned: Vec<String>,
     /// The variables of containers, by service and name.
-    pub variables: BTreeMap<(String, String), String>,
+    pub variables: SortedMap<(String, String), String>,
 }
 
 /// A place for one value of a model.

@@ -4,7 +4,7 @@
 use super::Traces;
 use super::processes::Instance;
 use recordings::spans::{Name, Place};
-use std::collections::BTreeMap;
+use sorted::{Order, SortedMap};
 use system::{Origin, System};
 
 /// So many repeats would be expected at random, at least.
@@ -18,7 +18,7 @@ impl Traces {
     pub(super) fn add_balancers(&self, system: &mut System) {
         let requests = &self.requests;
         // By callee and calling process: when each call began, and where it went.
-        let mut calls: BTreeMap<(Name, Caller), Vec<(u64, Instance)>> = BTreeMap::new();
+        let mut calls: SortedMap<(Name, Caller), Vec<(u64, Instance)>> = SortedMap::new();
         for request in &requests.all {
             let from = Some((requests.service_of(request.endpoint), request.place));
             let callees = requests.calls(request).iter();
@@ -34,9 +34,9 @@ impl Traces {
                     .push((start, self.processes[&to].instance_of(callee)));
             }
         }
-        let mut counts: BTreeMap<Name, [usize; 2]> = BTreeMap::new();
+        let mut counts: SortedMap<Name, [usize; 2]> = SortedMap::new();
         for ((to, _), calls) in calls.iter_mut() {
-            calls.sort_unstable();
+            calls.order();
             let [all, repeats] = counts.entry(*to).or_default();
             *all += calls.len() - 1;
             *repeats += calls

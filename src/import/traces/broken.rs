@@ -2,7 +2,9 @@
 //! look like those of users, but each lies within a request of the caller.
 
 use recordings::spans::{Name, Span, SpanKind};
-use std::collections::{BTreeMap, BTreeSet};
+use sorted::Order;
+use sorted::SortedSet;
+use std::collections::BTreeMap;
 
 /// Chance must put this many times more requests outside of the caller's than really are, and at least so many.
 const MIN_ODDS: usize = 20;
@@ -13,12 +15,12 @@ const MAX_CANDIDATES: usize = 64;
 type Root<'a> = (&'a Span, &'a [Span]);
 
 /// Returns the callers and callees that were joined. The spans are sorted, and stay so.
-pub(super) fn join(spans: &mut Vec<Span>) -> BTreeSet<[Name; 2]> {
-    let (mut joined, mut parents) = (BTreeSet::new(), BTreeMap::new());
+pub(super) fn join(spans: &mut Vec<Span>) -> SortedSet<[Name; 2]> {
+    let (mut joined, mut parents) = (SortedSet::new(), BTreeMap::new());
     let services = roots(spans);
     for (service, own) in &services {
         let mut own = Vec::from_iter(own.iter().map(|(root, _)| *root));
-        own.sort_by_key(|root| root.operation);
+        own.order_by_key(|root| root.operation);
         for requests in own.chunk_by(|a, b| a.operation == b.operation) {
             let others = services.iter().filter(|(other, _)| *other != service);
             let callers = others.filter_map(|(_, callers)| callers_of(requests, callers));
@@ -41,7 +43,7 @@ pub(super) fn join(spans: &mut Vec<Span>) -> BTreeSet<[Name; 2]> {
     }
     if !parents.is_empty() {
         spans.retain_mut(|span| adopt(span, &parents));
-        spans.sort_unstable();
+        spans.order();
     }
     joined
 }
@@ -61,7 +63,7 @@ fn roots(spans: &[Span]) -> BTreeMap<Name, Vec<Root<'_>>> {
         }
     }
     for roots in services.values_mut() {
-        roots.sort_by_key(|(root, _)| root.start);
+        roots.order_by_key(|(root, _)| root.start);
     }
     services
 }

@@ -1,22 +1,22 @@
 //! Prepares spans for grouping: settles the names of services, and leaves out what is not users' work.
 
 use recordings::spans::{Name, Names, QUALIFIER, Role, Span, SpanKind, Spans};
-use std::collections::{BTreeMap, BTreeSet};
+use sorted::{SortedMap, SortedSet};
 use system::notation::Words;
 
 /// The traces that were left out, by service and operation of their first span.
 #[derive(Debug, Default)]
 pub(crate) struct LeftOut {
     /// Health checks and monitoring.
-    pub(crate) probes: BTreeMap<(Name, Name), u64>,
+    pub(crate) probes: SortedMap<(Name, Name), u64>,
     /// Calls that a service makes outside of requests, such as at its start, or to poll a queue.
-    pub(crate) unasked: BTreeMap<(Name, Name), u64>,
+    pub(crate) unasked: SortedMap<(Name, Name), u64>,
 }
 
 /// Leaves out the namespace, address or method of each name that is unique without it. The others end with it, as in DNS.
 pub(super) fn shorten_names(spans: &mut Spans) {
     let names = &mut spans.names;
-    let mut variants: BTreeMap<String, Vec<(usize, String)>> = BTreeMap::new();
+    let mut variants: SortedMap<String, Vec<(usize, String)>> = SortedMap::new();
     for (at, text) in names.all().enumerate() {
         if let Some((name, qualifier)) = text.split_once(QUALIFIER) {
             variants
@@ -100,7 +100,7 @@ pub(super) fn blame_callers(spans: &mut [Span]) -> bool {
         let failed = trace
             .iter()
             .filter(|span| span.failed && span.kind == SpanKind::Client);
-        let failed_calls = BTreeSet::from_iter(failed.map(|call| call.id));
+        let failed_calls = SortedSet::from_iter(failed.map(|call| call.id));
         for span in trace.iter_mut().filter(|span| is_abandoned(span)) {
             // In Zipkin, both sides of a call may have one identifier.
             span.failed = !failed_calls.contains(&span.parent) && !failed_calls.contains(&span.id);

@@ -5,7 +5,7 @@ use super::handler::Retries;
 use super::requests::{EndpointId, Target};
 use recordings::quantiles::median;
 use recordings::spans::Name;
-use std::collections::BTreeMap;
+use sorted::SortedMap;
 use system::notation::{digits, duration, guess};
 use system::{CallSettings, Origin, Slot, Sourced, Step, System, users_of};
 
@@ -28,7 +28,7 @@ pub(super) struct Attempts {
 
 impl Traces {
     pub(super) fn add_failure_handling(&self, system: &mut System) {
-        let mut retries: BTreeMap<(Name, EndpointId), Retries> = BTreeMap::new();
+        let mut retries: SortedMap<(Name, EndpointId), Retries> = SortedMap::new();
         for (from, target, seen) in &self.retries {
             if let Target::Endpoint(id) = target {
                 retries
@@ -170,9 +170,9 @@ impl Traces {
         }
     }
 
-    fn attempts(&self) -> BTreeMap<(Name, EndpointId), Attempts> {
+    fn attempts(&self) -> SortedMap<(Name, EndpointId), Attempts> {
         let requests = &self.requests;
-        let mut all: BTreeMap<(Name, EndpointId), Attempts> = BTreeMap::new();
+        let mut all: SortedMap<(Name, EndpointId), Attempts> = SortedMap::new();
         for request in &requests.all {
             for call in requests.calls(request) {
                 let Target::Endpoint(id) = call.target else {

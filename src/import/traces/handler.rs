@@ -4,7 +4,7 @@
 use super::requests::{Call, Requests, Target};
 use super::variant::{Group, Variant};
 use recordings::spans::{CLOCK_ERROR_NS, is_whole_tick};
-use std::collections::BTreeMap;
+use sorted::{Order, SortedMap};
 use system::Need;
 
 /// How often calls were repeated after a failure.
@@ -43,11 +43,11 @@ impl Retries {
 pub(crate) struct Handler {
     /// The most frequent first.
     pub(crate) variants: Vec<Variant>,
-    pub(crate) retries: BTreeMap<Target, Retries>,
+    pub(crate) retries: SortedMap<Target, Retries>,
     /// How many calls failed in spite of their retries, and after how many of them the request succeeded.
-    failures: BTreeMap<Target, [u32; 2]>,
+    failures: SortedMap<Target, [u32; 2]>,
     /// The most calls to each target that one request had at the same time: a pool of threads may make them.
-    widths: BTreeMap<Target, u32>,
+    widths: SortedMap<Target, u32>,
     /// The number of requests with rare orders, which belong to no variant.
     pub(crate) left_out: u32,
 }
@@ -92,7 +92,7 @@ impl Handler {
         let request = |place: &u32| &requests.all[*place as usize];
         let any_whole = places.iter().any(|place| !request(place).is_cut_short());
         let overlaps = Overlaps::new(seen);
-        let mut shapes: BTreeMap<Vec<Group>, Variant> = BTreeMap::new();
+        let mut shapes: SortedMap<Vec<Group>, Variant> = SortedMap::new();
         let mut cut_short = Vec::new();
         for (place, calls) in places.iter().zip(seen) {
             let groups = overlaps.groups(calls);
@@ -170,7 +170,7 @@ impl Handler {
         let mut calls: Vec<Call> = Vec::new();
         let mut attempts: Vec<u32> = Vec::new();
         // By target: its latest call, the arguments of its first, and whether others differ in theirs.
-        let mut known: BTreeMap<Target, (Option<usize>, Option<u16>, bool)> = BTreeMap::new();
+        let mut known: SortedMap<Target, (Option<usize>, Option<u16>, bool)> = SortedMap::new();
         for call in seen {
             let (_, subject, varies) = known.entry(call.target).or_default();
             *varies |= *subject.get_or_insert(call.subject) != call.subject;
@@ -213,7 +213,7 @@ impl Handler {
 
 /// Targets that many requests call again after a successful answer.
 fn looped(requests: &Requests, places: &[u32]) -> Vec<Target> {
-    let mut again: BTreeMap<Target, usize> = BTreeMap::new();
+    let mut again: SortedMap<Target, usize> = SortedMap::new();
     for place in places {
         let calls = requests.calls(&requests.all[*place as usize]);
         let mut last = None;
@@ -230,18 +230,18 @@ fn looped(requests: &Requests, places: &[u32]) -> Vec<Target> {
 }
 
 fn commonest_first(mut variants: Vec<Variant>) -> Vec<Variant> {
-    variants.sort_by_key(|variant| std::cmp::Reverse(variant.weight));
+    variants.order_by_key(|variant| std::cmp::Reverse(variant.weight));
     variants
 }
 
 /// Which calls of an endpoint overlap, in any request: in a single request they can look as if they were made
 /// one after the other.
-pub struct Overlaps(BTreeMap<(Target, Target), [u32; 2]>);
+pub struct Overlaps(SortedMap<(Target, Target), [u32; 2]>);
 
 impl Overlaps {
     pub fn new(requests: &[Vec<Call>]) -> Self {
         // How often both were there, and how often they overlapped.
-        let mut pairs: BTreeMap<_, [u32; 2]> = BTreeMap::new();
+        let mut pairs: SortedMap<_, [u32; 2]> = SortedMap::new();
         for calls in requests {
             for (at, first) in calls.iter().enumerate() {
                 // Longer sequences are loops, whatever they call.
@@ -303,7 +303,7 @@ fn overlap(first: &Call, second: &Call) -> bool {
 
 fn counted(calls: &[Call]) -> Group {
     let mut targets: Vec<Target> = calls.iter().map(|call| call.target).collect();
-    targets.sort_unstable();
+    targets.order();
     let alike = targets.chunk_by(|a, b| a == b);
     alike.map(|same| (same[0], same.len() as u32)).collect()
 }

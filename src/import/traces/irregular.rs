@@ -2,7 +2,7 @@
 
 use super::tree::Tree;
 use recordings::spans::{CLOCK_ERROR_NS, Name, Names, Span, SpanKind};
-use std::collections::BTreeSet;
+use sorted::{Order, SortedSet};
 
 /// The number of inconsistencies between spans.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -54,7 +54,7 @@ pub(super) fn without_fragments(spans: &mut Vec<Span>) {
     if fragments.is_empty() {
         return;
     }
-    fragments.sort_unstable();
+    fragments.order();
     fragments.dedup();
     let place = |span: &Span| fragments.binary_search(&key(span)).ok();
     let mut others = vec![false; fragments.len()];
@@ -79,7 +79,7 @@ pub(super) fn only_clients(spans: &[Span], names: &Names) -> Vec<bool> {
 }
 
 /// Spans within a service that are named as work in the background.
-pub(super) fn background(spans: &[Span], names: &Names) -> BTreeSet<(Name, Name)> {
+pub(super) fn background(spans: &[Span], names: &Names) -> SortedSet<(Name, Name)> {
     let says_so = |text: &str| {
         let mut words = text.split(|c: char| !c.is_ascii_alphanumeric());
         words.any(|word| {
@@ -87,7 +87,7 @@ pub(super) fn background(spans: &[Span], names: &Names) -> BTreeSet<(Name, Name)
         })
     };
     let named: Vec<bool> = names.all().map(says_so).collect();
-    let mut found = BTreeSet::new();
+    let mut found = SortedSet::new();
     for span in spans {
         if named[span.operation.index()]
             && matches!(span.kind, SpanKind::Unknown | SpanKind::Internal)

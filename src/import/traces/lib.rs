@@ -40,8 +40,8 @@ use processes::Processes;
 use recordings::spans::{Name, Spans};
 use requests::{EndpointId, Requests, Target};
 use simulated::{Runs, Users};
+use sorted::SortedMap;
 use statistics::Statistics;
-use std::collections::BTreeMap;
 use system::{Client, System};
 
 /// What traces show.
@@ -53,7 +53,7 @@ pub struct Traces {
     users: Vec<Users>,
     stats: Statistics,
     naming: Naming,
-    processes: BTreeMap<Name, Processes>,
+    processes: SortedMap<Name, Processes>,
     /// The times of the steps that are `Step::Traced`.
     parts: Vec<Part>,
     /// For the calls of each endpoint.

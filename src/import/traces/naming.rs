@@ -3,12 +3,12 @@
 use super::requests::{EndpointId, Requests, Target};
 use super::statistics::Statistics;
 use recordings::spans::{Name, Names};
-use std::collections::{BTreeMap, BTreeSet};
+use sorted::{SortedMap, SortedSet};
 use system::notation::names::{self, UsedNames};
 
 pub(super) struct Naming {
-    pub(super) services: BTreeMap<Name, String>,
-    pub(super) queues: BTreeMap<Name, String>,
+    pub(super) services: SortedMap<Name, String>,
+    pub(super) queues: SortedMap<Name, String>,
     /// By their numbers.
     pub(super) endpoints: Vec<String>,
 }
@@ -30,8 +30,12 @@ impl Naming {
 }
 
 /// The name of each service in the model; `outside` is one that no span names.
-fn service_names(requests: &Requests, stats: &Statistics, names: &Names) -> BTreeMap<Name, String> {
-    let mut services: BTreeMap<Name, String> = BTreeMap::new();
+fn service_names(
+    requests: &Requests,
+    stats: &Statistics,
+    names: &Names,
+) -> SortedMap<Name, String> {
+    let mut services: SortedMap<Name, String> = SortedMap::new();
     for (_, endpoint) in stats.endpoints(requests) {
         services.entry(endpoint.service).or_default();
     }
@@ -49,10 +53,10 @@ fn service_names(requests: &Requests, stats: &Statistics, names: &Names) -> BTre
 }
 
 fn endpoint_names(requests: &Requests, stats: &Statistics, names: &Names) -> Vec<String> {
-    let mut taken: BTreeMap<Name, UsedNames> = BTreeMap::new();
+    let mut taken: SortedMap<Name, UsedNames> = SortedMap::new();
     let mut endpoints = vec![String::new(); requests.endpoints.len()];
     let all = stats.endpoints(requests);
-    let all = BTreeSet::from_iter(all.map(|(_, own)| (own.service, names.text(own.operation))));
+    let all = SortedSet::from_iter(all.map(|(_, own)| (own.service, names.text(own.operation))));
     for (id, endpoint) in stats.endpoints(requests) {
         let has = |operation: &str| all.contains(&(endpoint.service, operation));
         let name = names::endpoint_beside(names.text(endpoint.operation), has);
@@ -63,9 +67,9 @@ fn endpoint_names(requests: &Requests, stats: &Statistics, names: &Names) -> Vec
 
 /// The name of each queue. If only its broker is known, it is the queue from which messages were taken, if
 /// there is only one.
-fn queue_names(requests: &Requests, names: &Names) -> BTreeMap<Name, String> {
+fn queue_names(requests: &Requests, names: &Names) -> SortedMap<Name, String> {
     // Whether messages for it were published, and whether some were taken from it.
-    let mut seen: BTreeMap<Name, [bool; 2]> = BTreeMap::new();
+    let mut seen: SortedMap<Name, [bool; 2]> = SortedMap::new();
     for request in &requests.all {
         for call in requests.calls(request) {
             if let Target::Queue(queue) = call.target {
@@ -79,7 +83,7 @@ fn queue_names(requests: &Requests, names: &Names) -> BTreeMap<Name, String> {
     for queue in requests.consumers.keys() {
         seen.entry(*queue).or_default()[1] = true;
     }
-    let mut all: BTreeMap<Name, String> = BTreeMap::new();
+    let mut all: SortedMap<Name, String> = SortedMap::new();
     for queue in seen.keys() {
         all.insert(*queue, names::service(names.text(*queue)));
     }

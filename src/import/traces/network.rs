@@ -6,7 +6,7 @@ use super::requests::Target;
 use super::work::AllWork;
 use recordings::quantiles::median;
 use recordings::spans::Name;
-use std::collections::BTreeMap;
+use sorted::{Order, SortedMap};
 use system::notation::{Distribution, digits, duration};
 use system::{CpuShare, Origin, Sourced, System};
 
@@ -30,7 +30,11 @@ struct Transits {
 
 impl Traces {
     /// Adds a link for each caller and callee. Returns the CPU limits that have stopped services.
-    pub(super) fn add_network(&self, work: &AllWork, system: &mut System) -> BTreeMap<Name, Quota> {
+    pub(super) fn add_network(
+        &self,
+        work: &AllWork,
+        system: &mut System,
+    ) -> SortedMap<Name, Quota> {
         let transits = self.transits(work);
         let quotas = self.add_quotas(&transits, system);
         for ((from, to), transits) in transits {
@@ -52,7 +56,7 @@ impl Traces {
                 } else {
                     // Only the shortest have not waited for a core.
                     if transits.is_crowded {
-                        rest.sort_unstable();
+                        rest.order();
                         rest.truncate(FEW.max(rest.len() / 10));
                     }
                     rest
@@ -75,9 +79,9 @@ impl Traces {
         quotas
     }
 
-    fn transits(&self, work: &AllWork) -> BTreeMap<(Name, Name), Transits> {
+    fn transits(&self, work: &AllWork) -> SortedMap<(Name, Name), Transits> {
         let requests = &self.requests;
-        let mut all: BTreeMap<(Name, Name), Transits> = BTreeMap::new();
+        let mut all: SortedMap<(Name, Name), Transits> = SortedMap::new();
         for caller in &requests.all {
             for call in requests.calls(caller) {
                 let (Target::Endpoint(id), Some(transit), Some(callee)) =
@@ -114,14 +118,14 @@ impl Traces {
     /// Adds the CPU limits that explain what waits for workers do not.
     fn add_quotas(
         &self,
-        transits: &BTreeMap<(Name, Name), Transits>,
+        transits: &SortedMap<(Name, Name), Transits>,
         system: &mut System,
-    ) -> BTreeMap<Name, Quota> {
-        let mut by_callee: BTreeMap<Name, Vec<u64>> = BTreeMap::new();
+    ) -> SortedMap<Name, Quota> {
+        let mut by_callee: SortedMap<Name, Vec<u64>> = SortedMap::new();
         for ((_, callee), transits) in transits.iter() {
             by_callee.entry(*callee).or_default().extend(&transits.free);
         }
-        let mut quotas = BTreeMap::new();
+        let mut quotas = SortedMap::new();
         for (callee, transits) in by_callee {
             let name = &self.naming.services[&callee];
             let stated = system.find(name).and_then(|service| service.cores.as_ref());

@@ -3,7 +3,7 @@
 use super::Traces;
 use super::requests::{Endpoint, Requests, Target};
 use recordings::spans::{MAX_DAYS, Name, Names};
-use std::collections::{BTreeMap, BTreeSet};
+use sorted::{SortedMap, SortedSet};
 use system::notation::names;
 use system::{ABANDONED, System};
 
@@ -63,7 +63,7 @@ fn add(traces: &Traces, system: &mut System) {
                     sequential may be parallel";
         system.note("times", text);
     }
-    let mut unrecorded: BTreeSet<&str> = BTreeSet::new();
+    let mut unrecorded: SortedSet<&str> = SortedSet::new();
     for (_, endpoint) in stats
         .endpoints(requests)
         .filter(|(_, endpoint)| endpoint.unrecorded)
@@ -167,7 +167,7 @@ fn spans(requests: &Requests, system: &mut System) {
 
 /// Proxies name their spans after the host and the port of the callee.
 fn after_hosts(traces: &Traces, system: &mut System) {
-    let mut all: BTreeSet<&str> = BTreeSet::new();
+    let mut all: SortedSet<&str> = SortedSet::new();
     for (_, endpoint) in traces.stats.endpoints(&traces.requests) {
         let operation = traces.spans.names.text(endpoint.operation);
         if operation.contains(':') && names::endpoint(operation) == "request" {
@@ -205,8 +205,8 @@ fn messages(traces: &Traces, system: &mut System) {
 }
 
 /// Consecutive calls without a failure are easily mistaken for retries.
-fn loops(requests: &Requests, services: &BTreeMap<Name, String>, system: &mut System) {
-    let mut loops: BTreeMap<(Name, Name), usize> = BTreeMap::new();
+fn loops(requests: &Requests, services: &SortedMap<Name, String>, system: &mut System) {
+    let mut loops: SortedMap<(Name, Name), usize> = SortedMap::new();
     for request in &requests.all {
         let from = requests.service_of(request.endpoint);
         for alike in requests

@@ -8,7 +8,7 @@ use super::software::add_software;
 use super::steps::StepBuilder;
 use super::workloads::{Arrivals, arrivals, measured, starts};
 use recordings::spans::{Name, is_method};
-use std::collections::{BTreeMap, BTreeSet};
+use sorted::{SortedMap, SortedSet};
 use system::notation::{median, names};
 use system::roles::is_load_generator;
 use system::{Endpoint, Origin, Queue, Runtime, Step, System};
@@ -170,8 +170,8 @@ impl Traces {
     }
 
     /// The services that only make load. One that others call is a part of the system, whatever its name.
-    fn load_generators(&self) -> BTreeSet<String> {
-        let mut generators: BTreeSet<String> = BTreeSet::new();
+    fn load_generators(&self) -> SortedSet<String> {
+        let mut generators: SortedSet<String> = SortedSet::new();
         let service_of = |id: EndpointId| &self.naming.services[&self.requests.service_of(id)];
         let services = self.naming.services.values();
         for service in services.filter(|service| is_load_generator(service)) {
@@ -212,7 +212,7 @@ impl Traces {
             .get(&queue)
             .map_or(&[][..], Vec::as_slice);
         let mut consumers: Vec<_> = ids.iter().map(|id| self.naming.of(requests, *id)).collect();
-        let mut by_service: BTreeMap<Name, Vec<EndpointId>> = BTreeMap::new();
+        let mut by_service: SortedMap<Name, Vec<EndpointId>> = SortedMap::new();
         for id in ids {
             let service = requests.service_of(*id);
             by_service.entry(service).or_default().push(*id);

@@ -8,7 +8,7 @@ use recordings::contention::{Dependence, SIGNIFICANT_Z_SCORE};
 use recordings::occupancy::{Integral, Occupancy, Stay};
 use recordings::quantiles::{median, quantile};
 use recordings::spans::{Name, Place};
-use std::collections::BTreeMap;
+use sorted::SortedMap;
 use system::machines::{Kind, Machine};
 use system::{Origin, Step, System};
 
@@ -140,7 +140,7 @@ impl Traces {
                 .filter(is_one)
                 .map(|machine| machine.cores.is_some()),
         );
-        let mut places = BTreeMap::new();
+        let mut places = SortedMap::new();
         for (service, processes) in &self.processes {
             for place in processes.all.keys() {
                 let name = self.machine_of(*service, *place, system);
@@ -155,8 +155,8 @@ impl Traces {
             |request: &Request| machine_of(request).is_some_and(|at| has_cores[at]);
         work.crowded = Crowded::new(&requests.all, &machine_of, machines.len(), places.clone());
         let (mut before, mut publishing) =
-            (BTreeMap::<Name, Gaps>::new(), BTreeMap::<_, Gaps>::new());
-        let mut whole = BTreeMap::<[Name; 2], Gaps>::new();
+            (SortedMap::<Name, Gaps>::new(), SortedMap::<_, Gaps>::new());
+        let mut whole = SortedMap::<[Name; 2], Gaps>::new();
         for trace in requests.all.chunk_by(|a, b| a.trace == b.trace) {
             for caller in trace.iter().filter(|caller| machine_of(caller).is_some()) {
                 let is_quiet = |start, end| {
@@ -228,7 +228,7 @@ impl Traces {
             }
         }
         // By service: its own time, and its requests.
-        let mut own: BTreeMap<Name, (u64, u64)> = BTreeMap::new();
+        let mut own: SortedMap<Name, (u64, u64)> = SortedMap::new();
         for request in requests
             .all
             .iter()
@@ -287,7 +287,7 @@ fn traces_in<'a>(requests: impl IntoIterator<Item = &'a Request>) -> Occupancy {
 #[derive(Default)]
 pub(super) struct Crowded {
     /// By service and process: the position of its machine.
-    places: BTreeMap<(Name, Place), Option<usize>>,
+    places: SortedMap<(Name, Place), Option<usize>>,
     times: Vec<Integral>,
 }
 
@@ -296,7 +296,7 @@ impl Crowded {
         requests: &[Request],
         machine_of: &dyn Fn(&Request) -> Option<usize>,
         machines: usize,
-        places: BTreeMap<(Name, Place), Option<usize>>,
+        places: SortedMap<(Name, Place), Option<usize>>,
     ) -> Self {
         let mut guests = vec![Vec::new(); machines];
         for request in requests {

@@ -5,6 +5,7 @@ use super::requests::Requests;
 use super::variant::Interval;
 use recordings::quantiles::median;
 use recordings::spans::Name;
+use sorted::Order;
 use system::notation::Distribution;
 use system::{Origin, Sourced, Step};
 
@@ -73,7 +74,7 @@ pub(super) fn steps(
     mut times: impl FnMut(&Part) -> Vec<(u32, u64)>,
 ) -> Vec<Option<Step>> {
     let mut all: Vec<Vec<(u32, u64)>> = parts.iter().map(&mut times).collect();
-    all.iter_mut().for_each(|times| times.sort_unstable());
+    all.iter_mut().for_each(|times| times.order());
     for (at, part) in parts.iter().enumerate() {
         let Some(main) = part.joins else { continue };
         for (request, time) in std::mem::take(&mut all[at]) {

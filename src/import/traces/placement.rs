@@ -2,7 +2,7 @@
 
 use super::Traces;
 use recordings::spans::{Name, Place};
-use std::collections::{BTreeMap, BTreeSet};
+use sorted::{SortedMap, SortedSet};
 use system::machines::Kind;
 use system::{Origin, System};
 
@@ -10,7 +10,7 @@ impl Traces {
     /// Puts services on the nodes that their spans name, and on the hosts that several of them name. If neither
     /// spans nor files show a machine, all may be on one.
     pub fn add_placement(&self, system: &mut System) {
-        let mut hosts: BTreeMap<Name, BTreeSet<Name>> = BTreeMap::new();
+        let mut hosts: SortedMap<Name, SortedSet<Name>> = SortedMap::new();
         for (service, processes) in &self.processes {
             for place in processes.all.keys().filter(|place| place.machine.is_some()) {
                 hosts.entry(place.machine).or_default().insert(*service);
@@ -21,7 +21,7 @@ impl Traces {
             if system.find(service).is_none() {
                 continue;
             }
-            let machines = BTreeSet::from_iter(processes.all.keys().map(|place| place.machine));
+            let machines = SortedSet::from_iter(processes.all.keys().map(|place| place.machine));
             let are_nodes = machines.iter().any(|one| self.spans.nodes.contains(one));
             // A name that one service has for itself may be that of its container.
             let is_shared = |one: &Name| hosts.get(one).is_some_and(|all| all.len() > 1);

@@ -4,11 +4,11 @@ use super::Traces;
 use super::requests::Call;
 use recordings::occupancy::{AtLevel, Integral, Occupancy, Stay};
 use recordings::spans::{CLOCK_ERROR_NS, Name, Place};
-use std::collections::BTreeMap;
+use sorted::SortedMap;
 use system::{CallLimit, Origin, Pool, Sourced, System};
 
 /// By service, store and process: the time in which the pool had no free connection.
-pub(super) type Exhausted = BTreeMap<(Name, Name, Place), Integral>;
+pub(super) type Exhausted = SortedMap<(Name, Name, Place), Integral>;
 
 impl Traces {
     /// Adds the sizes of pools where files leave them open.
@@ -91,10 +91,10 @@ impl Traces {
     }
 
     /// By service, store and process: from getting a connection to the end of the last call before the next one is got.
-    fn connections(&self) -> BTreeMap<(Name, Name), BTreeMap<Place, Vec<Stay>>> {
+    fn connections(&self) -> SortedMap<(Name, Name), SortedMap<Place, Vec<Stay>>> {
         let requests = &self.requests;
         let store_of = |call: &Call| requests.store_of(call);
-        let mut all: BTreeMap<(Name, Name), BTreeMap<Place, Vec<Stay>>> = BTreeMap::new();
+        let mut all: SortedMap<(Name, Name), SortedMap<Place, Vec<Stay>>> = SortedMap::new();
         for request in &requests.all {
             let calls = requests.calls(request);
             for (at, call) in calls.iter().enumerate() {

@@ -4,7 +4,7 @@ use super::requests::{Request, Requests};
 use super::statistics::Statistics;
 use recordings::occupancy::{AtLevel, Occupancy, Stay};
 use recordings::spans::{CLOCK_ERROR_NS, Name, Place, is_whole_tick};
-use std::collections::{BTreeMap, BTreeSet};
+use sorted::{SortedMap, SortedSet};
 use system::{CALLERS_LIMIT, Origin, Runtime, Sourced};
 
 /// An instance: its host, and its port, as a host may have several.
@@ -14,7 +14,7 @@ pub(super) type Instance = (Name, u16);
 #[derive(Debug, Default)]
 pub(super) struct Processes {
     /// Each with its instance, and the requests in it.
-    pub(super) all: BTreeMap<Place, (Instance, Occupancy)>,
+    pub(super) all: SortedMap<Place, (Instance, Occupancy)>,
     pub(super) requests: usize,
     /// How far their clock may be off.
     pub(super) slack: u64,
@@ -24,7 +24,7 @@ pub(super) struct Processes {
 
 impl Processes {
     /// Those of each service that has spans of its own.
-    pub(super) fn of_all(requests: &Requests, stats: &Statistics) -> BTreeMap<Name, Self> {
+    pub(super) fn of_all(requests: &Requests, stats: &Statistics) -> SortedMap<Name, Self> {
         // A call that took much longer than usual beyond its callee's span may have waited before that span.
         let mut came = vec![None; requests.all.len()];
         for call in requests
@@ -39,7 +39,7 @@ impl Processes {
                 came[at as usize] = Some(callee.start.saturating_sub(wait));
             }
         }
-        let mut stays: BTreeMap<(Name, Place), (u16, Vec<Stay>)> = BTreeMap::new();
+        let mut stays: SortedMap<(Name, Place), (u16, Vec<Stay>)> = SortedMap::new();
         for (request, came) in requests.all.iter().zip(came) {
             let (port, stays) = stays
                 .entry((requests.service_of(request.endpoint), request.place))
@@ -53,7 +53,7 @@ impl Processes {
                 trace,
             });
         }
-        let mut all: BTreeMap<Name, Self> = BTreeMap::new();
+        let mut all: SortedMap<Name, Self> = SortedMap::new();
         for ((service, place), (port, stays)) in stays {
             let processes = all.entry(service).or_default();
             if stays.iter().all(|stay| is_whole_tick(stay.start)) {
@@ -64,7 +64,8 @@ impl Processes {
             processes.all.insert(place, ((place.host, port), occupancy));
         }
         let inner = requests.all.iter().filter(|request| !request.root);
-        let inner = BTreeSet::from_iter(inner.map(|request| requests.service_of(request.endpoint)));
+        let inner =
+            SortedSet::from_iter(inner.map(|request| requests.service_of(request.endpoint)));
         for (service, processes) in &mut all {
             processes.is_entry = !inner.contains(service);
         }
@@ -110,7 +111,7 @@ impl Processes {
 
     /// The most hosts and ports that served at the same time, and how many there were in all.
     pub(super) fn addresses(&self) -> (u32, usize) {
-        let mut lifetimes: BTreeMap<Instance, Option<[u64; 2]>> = BTreeMap::new();
+        let mut lifetimes: SortedMap<Instance, Option<[u64; 2]>> = SortedMap::new();
         for (instance, occupancy) in self.all.values() {
             let [start, end] = occupancy.lifetime();
             let known = lifetimes

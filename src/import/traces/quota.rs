@@ -11,8 +11,9 @@ use super::requests::{self, EndpointId, Request, Requests, Target};
 use super::statistics::Statistics;
 use recordings::quantiles::median;
 use recordings::spans::Name;
+use sorted::{Order, SortedMap};
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BinaryHeap};
+use std::collections::BinaryHeap;
 
 /// The period of CPU limits in Linux and Kubernetes, unless it was changed.
 const PERIOD: u64 = 100_000_000;
@@ -66,7 +67,7 @@ pub(super) fn quota(
     if transits.len() < FEW || throttled * 20 <= transits.len() {
         return None;
     }
-    transits.sort_unstable();
+    transits.order();
     let instances = traces.processes.get(&service)?.addresses().0 as usize;
     let calls = Calls::to(service, instances, &traces.requests, &traces.stats);
     calls.quota(&transits, declared)
@@ -108,7 +109,7 @@ impl Calls {
         callers.sort_unstable_by_key(|request| request.start);
         let first = callers.first().map_or(0, |request| request.start);
         // By endpoint: the usual work, and the usual time in which it waits.
-        let mut usual: BTreeMap<EndpointId, [u64; 2]> = BTreeMap::new();
+        let mut usual: SortedMap<EndpointId, [u64; 2]> = SortedMap::new();
         for request in callers {
             let mut own: Vec<Call> = Vec::new();
             let mut before = [request.start; 2];
@@ -140,7 +141,7 @@ impl Calls {
                 break;
             }
         }
-        calls.measured.sort_unstable();
+        calls.measured.order();
         calls
     }
 
@@ -213,7 +214,7 @@ impl Calls {
                 next.push(Reverse((from + then.after, handler, at + 1)));
             }
         }
-        times.sort_unstable();
+        times.order();
         times
     }
 }

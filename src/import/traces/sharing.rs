@@ -9,9 +9,9 @@ use super::parts::Part;
 use recordings::contention::{Dependence, Piece, REFUTING_Z_SCORE, SIGNIFICANT_Z_SCORE};
 use recordings::crowd::{Crowd, Group, Guess};
 use recordings::spans::{Name, Place};
+use sorted::SortedMap;
 
 use super::work::{AllWork, Pieces, Work};
-use std::collections::BTreeMap;
 use system::{CpuShare, Origin, Sourced, System};
 
 /// The numbers of cores that are tried. With more, traces seldom show a crowd.
@@ -73,11 +73,11 @@ impl Traces {
     /// Returns the machines on which that made a difference.
     pub(super) fn share_machines(
         &self,
-        pieces: &BTreeMap<Name, Pieces>,
+        pieces: &SortedMap<Name, Pieces>,
         work: &mut AllWork,
         system: &mut System,
     ) -> Vec<Shared> {
-        let mut machines: BTreeMap<String, Vec<(Name, Place)>> = BTreeMap::new();
+        let mut machines: SortedMap<String, Vec<(Name, Place)>> = SortedMap::new();
         for (service, places) in pieces {
             for place in places.keys() {
                 if let Some(machine) = self.machine_of(*service, *place, system) {
@@ -161,7 +161,7 @@ impl Traces {
     fn guests(
         &self,
         places: &[(Name, Place)],
-        pieces: &BTreeMap<Name, Pieces>,
+        pieces: &SortedMap<Name, Pieces>,
         is_long: &[bool],
         system: &System,
     ) -> Guests {

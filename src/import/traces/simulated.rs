@@ -9,6 +9,7 @@ use super::handler::Retries;
 use super::requests::EndpointId;
 use super::workloads::Arrivals;
 use recordings::spans::{Name, Names, Role, Run, Span, SpanKind, Spans};
+use sorted::Order;
 use std::collections::{BTreeMap, BTreeSet};
 use system::notation::{Distribution, names};
 use system::{Measured, Origin, Sourced, System};
@@ -38,7 +39,7 @@ pub(super) fn take_users(spans: &mut Spans) -> Vec<Users> {
     let requests = std::mem::take(&mut spans.simulated);
     let is_simulated = |span: &mut Span| requests.contains_key(&span.trace);
     let mut simulated = Vec::from_iter(spans.all.extract_if(.., is_simulated));
-    simulated.sort_unstable();
+    simulated.order();
     simulated.dedup_by_key(|span| (span.trace, span.id));
     let mut workloads: BTreeMap<Name, Users> = BTreeMap::new();
     let mut traces = Vec::new();
@@ -178,7 +179,7 @@ impl Users {
     /// If the traces lack successful requests, those were faster than all of its latencies.
     fn measured(&self) -> Measured {
         let mut succeeded = Vec::from_iter(self.traced(false));
-        succeeded.sort_by_key(|request| request.start);
+        succeeded.order_by_key(|request| request.start);
         Measured {
             target: self.target.clone(),
             requests: self.total() as usize,
@@ -193,7 +194,7 @@ impl Users {
             return Vec::new();
         }
         let mut requests = Vec::from_iter(&self.requests);
-        requests.sort_by_key(|request| request.start);
+        requests.order_by_key(|request| request.start);
         Vec::from_iter((requests.iter()).map(|it| (it.start as f64 / 1e9, !it.failed)))
     }
 }

@@ -4,7 +4,7 @@ use super::requests::{Call, Endpoint, EndpointId, Request, Requests, Target};
 use super::variant::Interval;
 use recordings::quantiles::quantile;
 use recordings::spans::Name;
-use std::collections::{BTreeMap, BTreeSet};
+use sorted::{Order, SortedMap, SortedSet};
 
 #[derive(Default)]
 pub(super) struct Statistics {
@@ -13,9 +13,9 @@ pub(super) struct Statistics {
     /// By endpoint without its own spans: each call to it, and whether it failed.
     pub(super) calls_to: Vec<Vec<(Interval, bool)>>,
     /// By service: how much longer than its span the quickest tenth of the calls to it took.
-    pub(super) quickest: BTreeMap<Name, u64>,
+    pub(super) quickest: SortedMap<Name, u64>,
     /// By service: the queues that it sends messages to.
-    pub(super) sends: BTreeSet<(Name, Name)>,
+    pub(super) sends: SortedSet<(Name, Name)>,
     /// The number of requests from outside, and the seconds in which they came.
     pub(super) roots: usize,
     pub(super) seconds: f64,
@@ -26,7 +26,7 @@ fn recorded(mut starts: Vec<u64>) -> u64 {
     const PAUSE: u64 = 120_000_000_000;
     /// Fewer requests are a burst.
     const RECORDING: usize = 100;
-    starts.sort_unstable();
+    starts.order();
     let length = |starts: &[u64]| starts.last().map_or(0, |last| last - starts[0]);
     let parts = starts.chunk_by(|a, b| b - a < PAUSE);
     if parts.clone().all(|part| part.len() >= RECORDING) {
@@ -42,7 +42,7 @@ impl Statistics {
             calls_to: vec![Vec::new(); requests.endpoints.len()],
             ..Self::default()
         };
-        let mut transits: BTreeMap<Name, Vec<u64>> = BTreeMap::new();
+        let mut transits: SortedMap<Name, Vec<u64>> = SortedMap::new();
         let mut starts = Vec::new();
         for (place, request) in (0u32..).zip(&requests.all) {
             stats.requests_of[request.endpoint as usize].push(place);

@@ -8,7 +8,7 @@ use super::requests::{EndpointId, Requests, Target};
 use super::statistics::Statistics;
 use super::variant::{Interval, Stage, Variant};
 use recordings::spans::Name;
-use std::collections::BTreeMap;
+use sorted::{Order, SortedMap};
 use system::notation::names::{self, UsedNames};
 use system::{CallLimit, Endpoint, Origin, Sourced, Step};
 
@@ -271,7 +271,7 @@ impl StepBuilder<'_> {
             .map(|at| self.requests.all[at as usize].duration as f64)
             .sum();
         let mut others: Vec<usize> = (first..self.parts.len()).filter(|at| *at != main).collect();
-        others.sort_by(by_total);
+        others.order_by(by_total);
         self.parts[main].joins = None;
         let mut moved = 0.0;
         for at in others {
@@ -330,7 +330,7 @@ impl StepBuilder<'_> {
 }
 
 /// Steps that are repeated, after some that are not: requests of such a weight have each number of repetitions.
-fn repeat(times: &BTreeMap<u32, u32>, once: Vec<Step>, body: Vec<Step>) -> Vec<Step> {
+fn repeat(times: &SortedMap<u32, u32>, once: Vec<Step>, body: Vec<Step>) -> Vec<Step> {
     /// The maximum number of alternatives, so that the model stays readable.
     const MAX: usize = 6;
     let with = |count: u32| match count {

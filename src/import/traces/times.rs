@@ -7,7 +7,7 @@ use super::quota::Quota;
 use super::variant::Interval;
 use super::work::{AllWork, Work};
 use recordings::spans::Name;
-use std::collections::BTreeMap;
+use sorted::SortedMap;
 use system::notation::Distribution;
 use system::{Origin, Sourced, Step, System};
 
@@ -18,7 +18,7 @@ impl Traces {
     pub(super) fn add_times(
         &self,
         work: &AllWork,
-        quotas: &BTreeMap<Name, Quota>,
+        quotas: &SortedMap<Name, Quota>,
         pools: &Exhausted,
         system: &mut System,
     ) {
@@ -42,7 +42,7 @@ impl Traces {
                 .receiving
                 .iter()
                 .filter(|(callee, time)| **time > 0 && !quotas.contains_key(callee));
-            let receiving = BTreeMap::from_iter(
+            let receiving = SortedMap::from_iter(
                 receiving.map(|(callee, time)| (&self.naming.services[callee], *time as f64)),
             );
             let step = Step::Compute(Sourced::new(Distribution::Constant(around as f64), origin));
@@ -83,7 +83,7 @@ impl Traces {
         &self,
         part: &Part,
         all: &AllWork,
-        quotas: &BTreeMap<Name, Quota>,
+        quotas: &SortedMap<Name, Quota>,
         pools: &Exhausted,
     ) -> Vec<(u32, u64)> {
         let none = Work::default();

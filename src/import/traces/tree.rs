@@ -1,7 +1,7 @@
 //! The spans of one trace as a tree: the parent of each, and the spans with which a request enters a service.
 
 use recordings::spans::{Name, Role, Span, SpanKind};
-use std::collections::BTreeMap;
+use sorted::{Order, SortedMap};
 
 /// One trace. Positions refer to the slice of spans from which it was made, which is ordered by start.
 #[derive(Debug)]
@@ -22,7 +22,7 @@ pub struct Tree<'a> {
 impl<'a> Tree<'a> {
     pub fn new(spans: &'a [Span], clients: &'a [bool]) -> Self {
         let mut by_id: Vec<(u64, u32)> = (0u32..).zip(spans).map(|(at, s)| (s.id, at)).collect();
-        by_id.sort_unstable();
+        by_id.order();
         let of_id = |id: u64| {
             let first = by_id.partition_point(|(known, _)| *known < id);
             by_id[first..]
@@ -169,7 +169,7 @@ fn parent<I: Iterator<Item = u32>>(
 /// A process may record its calls under another service name. If such a call names a parent elsewhere, it is
 /// assigned to the request to which most others in the trace belong, if that was in progress.
 fn to_own_process(spans: &[Span], parents: &mut [Option<u32>], clients: &[bool]) {
-    let mut calls: BTreeMap<(Name, u32), u32> = BTreeMap::new();
+    let mut calls: SortedMap<(Name, u32), u32> = SortedMap::new();
     for (span, parent) in spans.iter().zip(&*parents) {
         if let Some(parent) = parent
             && clients[span.service.index()]

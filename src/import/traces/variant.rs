@@ -2,7 +2,7 @@
 
 use super::requests::{Call, Request, Target};
 use recordings::spans::CLOCK_ERROR_NS;
-use std::collections::BTreeMap;
+use sorted::SortedMap;
 
 /// Calls, with how often each is made in one request: in parallel if they are in a group, otherwise one after
 /// the other.
@@ -22,7 +22,7 @@ pub struct Stage {
     /// The calls that are made there in parallel.
     pub(crate) group: Group,
     /// For each number of repetitions, the weight of the requests that had it.
-    pub times: BTreeMap<u32, u32>,
+    pub times: SortedMap<u32, u32>,
     /// The handler's own time before the first repetition, and before the later ones.
     pub(crate) before: Vec<Interval>,
     pub(crate) between: Vec<Interval>,

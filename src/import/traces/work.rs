@@ -8,30 +8,30 @@ use super::processes::{Instance, Processes};
 use super::requests::Request;
 use recordings::contention::{Piece, Share, by_exclusion, by_slowdown, lost, occupancy};
 use recordings::occupancy::{Integral, MAX_HANDOVER_NS, Occupancy, Stay};
+use sorted::{Order, SortedMap, SortedSet};
 
 use super::software::add_software;
 use super::variant::Interval;
 use recordings::quantiles::quantile;
 use recordings::spans::{CLOCK_ERROR_NS, Name, Place};
-use std::collections::{BTreeMap, BTreeSet};
 use system::{CpuShare, Origin, Service, Sourced, System};
 
 /// What requests did to each other at one service.
 #[derive(Default)]
 pub(super) struct Work {
     /// By process: the time in which all its workers were busy, and in which it computed while others had to wait.
-    full: BTreeMap<Place, Integral>,
-    computing: BTreeMap<Place, Integral>,
+    full: SortedMap<Place, Integral>,
+    computing: SortedMap<Place, Integral>,
     /// The time lost on shared cores, by process; all of an instance have the same if they share only its cores.
     lost: Vec<Integral>,
-    lost_at: BTreeMap<Place, usize>,
+    lost_at: SortedMap<Place, usize>,
     pub(super) has_spans: bool,
     /// The work of a request outside of its span.
     pub(super) around: u64,
     /// By callee on its machine: the work for a call after the callee's span has ended.
-    pub(super) receiving: BTreeMap<Name, u64>,
+    pub(super) receiving: SortedMap<Name, u64>,
     /// The queues for which the time of a publish is work.
-    pub(super) publishing: BTreeSet<Name>,
+    pub(super) publishing: SortedSet<Name>,
     /// A guess of the CPU time for each request that the traces do not show.
     pub(super) unseen: u64,
     /// The work between two stretches of own time in an event loop, such as for sending and receiving.
@@ -41,17 +41,17 @@ pub(super) struct Work {
 /// The work of all services.
 #[derive(Default)]
 pub(super) struct AllWork {
-    pub(super) services: BTreeMap<Name, Work>,
+    pub(super) services: SortedMap<Name, Work>,
     pub(super) crowded: Crowded,
 }
 
 /// Pieces of own time by process, each ordered by start.
-pub(super) type Pieces = BTreeMap<Place, Vec<Piece>>;
+pub(super) type Pieces = SortedMap<Place, Vec<Piece>>;
 
 impl Work {
     /// How much of this time before a request's span its process had no room for it.
     pub(super) fn held_back(&self, request: &Request, time: u64) -> u64 {
-        let of = |by_process: &BTreeMap<Place, Integral>| {
+        let of = |by_process: &SortedMap<Place, Integral>| {
             let integral = by_process.get(&request.place);
             integral.map_or(0.0, |integral| {
                 integral.between(request.start.saturating_sub(time), request.start)
@@ -89,13 +89,13 @@ impl Work {
 impl Traces {
     /// Finds the work of all services, and adds to each what that shows about it.
     pub(super) fn work(&self, system: &mut System) -> AllWork {
-        let mut parts: BTreeMap<Name, Vec<usize>> = BTreeMap::new();
+        let mut parts: SortedMap<Name, Vec<usize>> = SortedMap::new();
         for (at, part) in self.parts.iter().enumerate() {
             if !part.spent.is_wait() {
                 parts.entry(part.service).or_default().push(at);
             }
         }
-        let (mut all, mut all_pieces) = (AllWork::default(), BTreeMap::new());
+        let (mut all, mut all_pieces) = (AllWork::default(), SortedMap::new());
         // The times of a service without spans are known once its callers' work is.
         for recorded in [true, false] {
             for (name, parts) in parts
@@ -125,7 +125,7 @@ impl Traces {
     /// The time from one request to the next is measured while all workers are busy, so that shared cores stretch it.
     fn shorten_handovers(&self, all: &mut AllWork) {
         const MOMENT: u64 = 100_000;
-        let mut kept: BTreeMap<Name, Vec<u64>> = BTreeMap::new();
+        let mut kept: SortedMap<Name, Vec<u64>> = SortedMap::new();
         for request in &self.requests.all {
             let name = self.requests.service_of(request.endpoint);
             let work = all.services.get(&name).filter(|work| work.around > 0);
@@ -182,9 +182,7 @@ impl Traces {
                     });
             }
         }
-        pieces
-            .iter_mut()
-            .for_each(|(_, pieces)| pieces.sort_unstable());
+        pieces.iter_mut().for_each(|(_, pieces)| pieces.order());
         pieces
     }
 
@@ -299,7 +297,7 @@ impl Work {
                 .and_then(|all| all.all.get(place))
                 .map(|(instance, _)| *instance)
         };
-        let mut instances: BTreeMap<Option<Instance>, Vec<Piece>> = BTreeMap::new();
+        let mut instances: SortedMap<Option<Instance>, Vec<Piece>> = SortedMap::new();
         for (place, pieces) in pieces.iter() {
             instances
                 .entry(instance_of(place))
@@ -308,9 +306,7 @@ impl Work {
         }
         let keys: Vec<_> = instances.keys().copied().collect();
         let mut instances: Vec<Vec<Piece>> = instances.into_values().collect();
-        instances
-            .iter_mut()
-            .for_each(|pieces| pieces.sort_unstable());
+        instances.iter_mut().for_each(|pieces| pieces.order());
         // Several instances may look like one.
         let stated = service.instance_count();
         let hidden = (stated / processes.map_or(1, |processes| processes.addresses().0)).max(1);

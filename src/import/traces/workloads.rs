@@ -4,7 +4,7 @@ use super::Traces;
 use super::parts::unweighted;
 use super::requests::{EndpointId, Requests};
 use super::simulated::Runs;
-use std::collections::BTreeMap;
+use sorted::{Order, SortedMap};
 use system::notation::names::{self, UsedNames};
 use system::{Measured, Origin, Rate, Sourced, System, Workload};
 
@@ -13,8 +13,8 @@ use system::{Measured, Origin, Rate, Sourced, System, Workload};
 pub(super) fn arrivals(
     requests: &Requests,
     makes_load: &dyn Fn(EndpointId) -> bool,
-) -> BTreeMap<EndpointId, u64> {
-    let mut arrivals: BTreeMap<EndpointId, u64> = BTreeMap::new();
+) -> SortedMap<EndpointId, u64> {
+    let mut arrivals: SortedMap<EndpointId, u64> = SortedMap::new();
     for request in requests.all.iter().filter(|request| request.root) {
         if !makes_load(request.endpoint) {
             *arrivals.entry(request.endpoint).or_default() += u64::from(request.weight);
@@ -137,7 +137,7 @@ pub(super) fn measured(target: String, requests: &Requests, places: &[u32]) -> M
         .iter()
         .map(|place| &requests.all[*place as usize])
         .collect();
-    all.sort_by_key(|request| request.start);
+    all.order_by_key(|request| request.start);
     const FAILED: u64 = u64::MAX;
     let outcomes = all.iter().map(|request| {
         (
@@ -165,7 +165,7 @@ pub(super) fn starts(requests: &Requests, places: &[u32]) -> Vec<(f64, bool)> {
     if all.windows(2).any(|pair| pair[0].weight != pair[1].weight) {
         return Vec::new();
     }
-    all.sort_by_key(|request| request.start);
+    all.order_by_key(|request| request.start);
     Vec::from_iter(
         all.iter()
             .map(|it| (it.start as f64 / 1e9, !it.unsuccessful)),

@@ -8,7 +8,7 @@ pub(crate) use unreached::{doubt_unreached, place};
 
 use crate::complete;
 use policies::{Policies, Policy};
-use std::collections::BTreeSet;
+use sorted::{Order, SortedSet};
 use system::data::EndpointKind;
 use system::notation::{digits, duration, guess, names};
 use system::{
@@ -33,7 +33,7 @@ pub(crate) fn write(
         text: String::new(),
         system,
         policies: &policies,
-        anchors: BTreeSet::new(),
+        anchors: SortedSet::new(),
     };
     out.header(name, made_of);
     out.zones();
@@ -85,7 +85,7 @@ struct Writer<'a> {
     system: &'a System,
     policies: &'a Policies<'a>,
     /// The services whose unseen work has been written once.
-    anchors: BTreeSet<String>,
+    anchors: SortedSet<String>,
 }
 
 impl Writer<'_> {
@@ -249,7 +249,7 @@ impl Writer<'_> {
     /// A line for each value, below those of the maps on its path.
     fn queue_keys(&mut self, keys: &QueueKeys) {
         let mut keys = Vec::from_iter(keys);
-        keys.sort_by_key(|(path, _)| (**path != "preset", **path != "broker", path.contains('.')));
+        keys.order_by_key(|(path, _)| (**path != "preset", **path != "broker", path.contains('.')));
         let mut open = Vec::new();
         for (path, Sourced { value, origin }) in keys {
             let mut maps = Vec::from_iter(path.split('.'));

@@ -1,6 +1,6 @@
 //! Turns the settings of calls into named policies.
 
-use std::collections::{BTreeMap, BTreeSet};
+use sorted::{SortedMap, SortedSet};
 use system::{CallSettings, Origin, Slot, Sourced, System, users_of};
 
 /// Whether a layer is more than an assumption, and how specific its settings are.
@@ -19,11 +19,11 @@ pub(super) struct Policy<'a> {
 #[derive(Default)]
 pub(super) struct Policies<'a> {
     /// By the service that is called.
-    settings: BTreeMap<&'a str, Vec<&'a CallSettings>>,
+    settings: SortedMap<&'a str, Vec<&'a CallSettings>>,
     pub(super) named: Vec<Policy<'a>>,
     /// The position of each by its layers.
-    places: BTreeMap<Vec<(&'a str, &'a Origin)>, usize>,
-    names: BTreeSet<String>,
+    places: SortedMap<Vec<(&'a str, &'a Origin)>, usize>,
+    names: SortedSet<String>,
 }
 
 impl<'a> Policies<'a> {

@@ -1,7 +1,7 @@
 //! Finds the settings that were read, and that apply to no call of the model.
 
 use super::policies::Policies;
-use std::collections::BTreeSet;
+use sorted::SortedSet;
 use system::{Origin, Service, Sourced, System, Weight};
 
 const REASON: &str =
@@ -11,8 +11,8 @@ const REASON: &str =
 pub(crate) fn doubt_unreached(system: &mut System) {
     let policies = Policies::new(system);
     let applied = policies.named.iter().flat_map(|policy| &policy.layers);
-    let texts = BTreeSet::from_iter(applied.clone().map(|layer| &layer.value));
-    let applied = BTreeSet::from_iter(applied.map(|layer| &layer.origin));
+    let texts = SortedSet::from_iter(applied.clone().map(|layer| &layer.value));
+    let applied = SortedSet::from_iter(applied.map(|layer| &layer.origin));
     let of_calls = system.settings.iter().flat_map(|settings| &settings.layers);
     // Routes that are alike stand for each other.
     let routes = system.services.iter().flat_map(|service| &service.paths);
@@ -29,7 +29,7 @@ pub(crate) fn doubt_unreached(system: &mut System) {
         let all = layers.chain(idle_pools(service));
         unreached.extend(all.map(|(kind, origin)| (&*service.name, kind, origin)));
     }
-    let doubted = BTreeSet::from_iter(system.doubts.iter().map(|doubt| &*doubt.about));
+    let doubted = SortedSet::from_iter(system.doubts.iter().map(|doubt| &*doubt.about));
     let mut ledger = system.ledger.clone();
     for (service, kind, origin) in unreached
         .into_iter()

@@ -10,6 +10,7 @@ use crate::syntax::problem::Span;
 use crate::types::timeline::WrittenPush;
 use crate::types::{ConfigCentre, Distribution, Propagation, Push, Strategy};
 use clock::{Duration, Instant};
+use sorted::Order;
 
 record! {
     /// Configuration changes. An instance that starts has the latest configuration.
@@ -178,7 +179,7 @@ pub(crate) fn resolve(
             rollback: None,
         });
     }
-    planned.sort_by_key(|push| push.at);
+    planned.order_by_key(|push| push.at);
     check_times(&planned, cx);
 
     let mut changes: Vec<Changes> = Vec::new();

@@ -12,6 +12,7 @@ use crate::syntax::tree::{Node, NodeKind};
 use crate::types::Distribution;
 use clock::Duration;
 use serde_json::{Value as Json, json};
+use sorted::Order;
 use table::Decimal;
 
 /// The 90th, 95th and 99th percentiles of the standard normal distribution.
@@ -271,7 +272,7 @@ impl DistributionShape {
                 };
                 let mut values =
                     column.read(cx, |cells| super::measured::durations(cells, shape.unit.0))?;
-                values.sort_by(f64::total_cmp);
+                values.order_by(f64::total_cmp);
                 Distribution::Empirical(values)
             }
         })

@@ -5,6 +5,7 @@ use crate::language::reader::Reader;
 use crate::language::{endless_calls, histories, root};
 use crate::syntax::tree::Node;
 use crate::types::{ConfigCentre, Model, Policy, Revision, Service, ServiceId};
+use sorted::Order;
 use std::sync::Arc;
 
 /// A new version of a service.
@@ -80,7 +81,7 @@ pub(crate) fn add(
             model.revisions.extend(more);
         }
     }
-    model.revisions.sort_by_key(|it| it.service);
+    model.revisions.order_by_key(|it| it.service);
     if let Some(centre) = &mut model.config {
         (centre.concerned, centre.histories) = (concerned, all);
     }

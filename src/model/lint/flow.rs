@@ -7,6 +7,7 @@ use super::layers::{max_concurrent_calls, rate_limit, sustained_rate};
 use crate::types::{Scheduling, Source, Target};
 use clock::Duration;
 use policy::config::{AdmissionLayer, LayerConfig, Scope};
+use sorted::Order;
 use std::cmp::Reverse;
 
 /// A higher rate per second counts as infinite.
@@ -302,7 +303,7 @@ fn channels(graph: &Graph<'_>, answers: &Answers) -> Vec<Channel> {
     };
     let mut channels = graph.grouped((0..graph.sites.len()).collect(), &key);
     // A channel comes after the last of its callers.
-    channels.sort_by_cached_key(|sites| {
+    channels.order_by_cached_key(|sites| {
         let positions = sites.iter().map(|&site| match graph.sites[site].caller {
             Caller::Workload(_) => usize::MAX,
             Caller::Endpoint(endpoint) => graph.position[endpoint],

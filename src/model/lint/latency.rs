@@ -3,6 +3,7 @@
 
 use super::graph::{CallSite, Graph, Time};
 use crate::types::{Place, ServiceId};
+use sorted::Order;
 use std::cmp::Reverse;
 
 /// The links of a model, the most specific first.
@@ -32,7 +33,7 @@ impl LinkLatencies {
             .rev() // among equally specific rules, the later one wins
             .map(|rule| (rule.from, rule.to, Time::new(&rule.link.latency)))
             .collect();
-        rules.sort_by_key(|(from, to, _)| Reverse(specificity(*from) + specificity(*to)));
+        rules.order_by_key(|(from, to, _)| Reverse(specificity(*from) + specificity(*to)));
         Self {
             rules,
             within: Time::new(&network.within_zone.latency),

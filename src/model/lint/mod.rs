@@ -52,6 +52,7 @@ use graph::Graph;
 use hot_keys::HotKey;
 use miette::Severity;
 pub use relations::{Conflict, conflicts, pool_conflicts};
+use sorted::Order;
 use warnings::Warnings;
 
 /// The warnings about a model, in the order of the file.
@@ -147,7 +148,7 @@ fn of_graph(loaded: &Loaded, graph: &Graph<'_>) -> Vec<Diagnostic> {
     without_effect(graph, &mut warnings);
     // Those that fail `--strict` come first, so that the others cannot crowd them out.
     let mut conflicts = relations::check(graph, &answers, &flow);
-    conflicts.sort_by_key(Conflict::is_advisory);
+    conflicts.order_by_key(Conflict::is_advisory);
     for conflict in conflicts {
         warnings.conflict(conflict);
     }

@@ -4,6 +4,7 @@ use super::graph::Graph;
 use crate::Step;
 use crate::types::Distribution;
 use policy::config::LayerConfig;
+use sorted::Order;
 
 /// A high quantile.
 #[derive(Clone, Copy)]
@@ -113,7 +114,7 @@ impl Tail {
                         .collect(),
                 ),
                 Step::Parallel { require, .. } => {
-                    inner.sort_by(f64::total_cmp);
+                    inner.order_by(f64::total_cmp);
                     inner[*require as usize - 1]
                 }
                 _ => inner.into_iter().fold(0.0, f64::max),
@@ -125,7 +126,7 @@ impl Tail {
     /// The quantile of some weighted times.
     fn among(self, mut parts: Vec<(f64, f64)>) -> f64 {
         let mut above = self.share * parts.iter().map(|(weight, _)| weight).sum::<f64>();
-        parts.sort_by(|a, b| b.1.total_cmp(&a.1));
+        parts.order_by(|a, b| b.1.total_cmp(&a.1));
         let reached = parts.into_iter().find(|(weight, _)| {
             above -= weight;
             above <= 0.0

@@ -5,6 +5,7 @@ use super::rules::{OF_LOAD, Rule};
 use crate::syntax::report::Diagnostic;
 use crate::syntax::sources::Sources;
 use miette::Severity;
+use sorted::Order;
 
 /// The warnings found so far.
 pub(super) struct Warnings<'s> {
@@ -81,7 +82,7 @@ impl<'s> Warnings<'s> {
 
     /// In the order of the file, the sets after it; each warning once, even if the place is used often.
     pub(super) fn sorted(mut self) -> Vec<Diagnostic> {
-        self.found.sort_by_key(|warning| {
+        self.found.order_by_key(|warning| {
             let place = &warning.location;
             (place.file == "--set", place.line, place.column)
         });

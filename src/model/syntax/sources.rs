@@ -9,6 +9,7 @@ use crate::syntax::text::sanitized;
 use crate::syntax::tree::Node;
 use crate::syntax::yaml;
 use miette::{LabeledSpan, NamedSource, Severity};
+use sorted::Order;
 use std::borrow::Cow;
 use std::path::Path;
 use std::sync::{Arc, OnceLock};
@@ -118,7 +119,7 @@ impl Sources {
         /// More are of no use: it is probably the wrong file.
         const MAX: usize = 100;
         problems.retain(|problem| !problem.implied);
-        problems.sort_by_key(|problem| problem.span);
+        problems.order_by_key(|problem| problem.span);
         problems.dedup_by(|a, b| a.span == b.span && a.message == b.message);
         problems.truncate(MAX);
         Report::new(problems.iter().map(|one| self.describe(one)).collect())

@@ -3,6 +3,7 @@
 use super::Step;
 use super::{Model, Target};
 use clock::Duration;
+use sorted::Order;
 use std::collections::BTreeMap;
 
 /// Calls are followed so deep, so that no chain of services overflows the stack.
@@ -61,7 +62,7 @@ impl MeanTimes<'_> {
                 weighted.sum::<f64>() / weights.sum::<f64>()
             }
             Step::Parallel { require, .. } => {
-                inner.sort_by(f64::total_cmp);
+                inner.order_by(f64::total_cmp);
                 inner[*require as usize - 1]
             }
             Step::Transaction(transaction) => {

@@ -5,6 +5,7 @@
 
 use super::{InstancePlace, Model, ServiceId, ZoneId};
 use policy::config::BalancerConfig;
+use sorted::Order;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
@@ -84,7 +85,7 @@ impl Scheduler {
     ) -> (Self, Vec<(ServiceId, u32)>) {
         let (mut scheduler, mut waiting) = (Self::empty(model), Vec::new());
         let mut order = Vec::from_iter((0..places.len()).filter(|&it| model.needs_room(it)));
-        order.sort_by_key(|&it| Reverse(scheduler.services[it].requests));
+        order.order_by_key(|&it| Reverse(scheduler.services[it].requests));
         for service in order {
             let initial = 0..model.services[service].initial_instances();
             for (number, place) in initial.zip(places[service].iter_mut().flatten()) {
@@ -97,7 +98,7 @@ impl Scheduler {
                 }
             }
         }
-        waiting.sort_unstable();
+        waiting.order();
         (scheduler, waiting)
     }
 

@@ -8,6 +8,7 @@ use super::{
 };
 use crate::syntax::set::Set;
 use clock::{Duration, Instant};
+use sorted::Order;
 use std::collections::BTreeMap;
 
 /// Something that a model schedules.
@@ -130,7 +131,7 @@ pub fn timeline(model: &Model) -> Vec<Event> {
     }
     let workloads = model.workloads.iter().enumerate();
     events.extend(workloads.filter_map(|(number, workload)| of_workload(model, number, workload)));
-    events.sort_by_key(|event| (event.start, event.id));
+    events.order_by_key(|event| (event.start, event.id));
     events
 }
 

@@ -9,6 +9,7 @@ use media::style::Tone;
 use media::units::{load, three_digits};
 use media::words::capital;
 use media::{Error, File};
+use sorted::Order;
 use study::capacity::{Capacity, Case};
 
 /// A design by its name. The first is the baseline.
@@ -31,7 +32,7 @@ pub fn designs_document(designs: &[Design<'_>]) -> Document {
                     .filter_map(|(name, record)| Some((*name, record.cases.get(number)?))),
             );
             let best_known = |case: &Case| case.capacity.or(case.low).unwrap_or(0.0);
-            rows.sort_by(|a, b| best_known(b.1).total_cmp(&best_known(a.1)));
+            rows.order_by(|a, b| best_known(b.1).total_cmp(&best_known(a.1)));
             Table::of(rows)
                 .id(&format!("designs-{number}"))
                 .column("design", |(name, _)| name)

@@ -13,6 +13,7 @@ use media::units::amount::{Amount, scale, with_unit};
 use media::units::{listed, only_if};
 use media::words::metric::metric;
 use media::words::slo::missing;
+use sorted::Ordered;
 use study::compare::{Comparison, Difference, SettingRecord, Verdict};
 use study::{Kind, Unit};
 
@@ -37,7 +38,7 @@ pub fn picture(record: &Comparison) -> Picture {
     let size = |d: &Difference| only_if(is_crowded && is_significant(d), effect_size(d));
     let has_main = is_crowded && all().any(is_noticed);
     let shown = all().filter(|d| !has_main || is_noticed(d));
-    let by_size = shown.sorted_by(|a, b| {
+    let by_size = shown.ordered_by(|a, b| {
         (key(a).kind != Kind::Workload && is_crowded)
             .cmp(&(key(b).kind != Kind::Workload && is_crowded))
             .then(size(b).total_cmp(&size(a)))

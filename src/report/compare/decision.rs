@@ -12,6 +12,7 @@ use media::style::Tone;
 use media::units::{listed, only_if, plural, quoted, required};
 use media::words::slo::label_of;
 use media::{Error, File};
+use sorted::Order;
 use study::objectives::Verdict;
 use study::{Consequences, DecisionContext, Described, MetricKey, ScenarioTable, TableRow, Unit};
 
@@ -95,7 +96,7 @@ impl Answered {
             differing.filter(|row| row.scenario == at).count()
         };
         let mut charts = OverTime::of_table(&self.table, self.is_single);
-        charts.sort_by_cached_key(|chart| std::cmp::Reverse(chart.scenario.map(rows_in)));
+        charts.order_by_cached_key(|chart| std::cmp::Reverse(chart.scenario.map(rows_in)));
         charts
     }
 

@@ -10,6 +10,7 @@ use media::sparkline;
 use media::style::Tone;
 use media::units::{clock, joined, only_if, plural};
 use media::words::shorten::clean;
+use sorted::Ordered;
 use std::collections::BTreeMap;
 use study::compare::Comparison;
 use study::record::Estimate;
@@ -79,7 +80,7 @@ impl<'a> OverTime<'a> {
             share.and_then(|share| share.mean).unwrap_or(1.0)
         };
         let workloads = (self.baseline().goodput.keys())
-            .sorted_by(|a, b| availability(a).total_cmp(&availability(b)))
+            .ordered_by(|a, b| availability(a).total_cmp(&availability(b)))
             .take(MAX_WORKLOADS);
         let each = |title, series, format| {
             (workloads.clone()).map(move |subject| Panel {
@@ -300,6 +301,6 @@ fn shown<'a>(
     record: &Comparison,
     ranked: impl Iterator<Item = (&'a str, &'a SettingTimeline)>,
 ) -> Vec<(&'a str, &'a SettingTimeline)> {
-    let sorted = ranked.sorted_by_key(|(name, _)| *name != record.settings[0].name);
+    let sorted = ranked.ordered_by_key(|(name, _)| *name != record.settings[0].name);
     sorted.take(1 + Color::OWN.len()).collect()
 }

@@ -11,6 +11,7 @@ use media::style::{Tone, verdict_mark};
 use media::units::{NOTHING, bound, figure, plural, seconds, three_digits};
 use media::words::metric::{is_maximum, metric};
 use media::words::shorten::broken;
+use sorted::Order;
 use study::compare::{Comparison, Difference, SettingRecord, Verdict};
 use study::objectives::{self, ObjectiveVerdict};
 use study::{Figure, Kind};
@@ -185,9 +186,9 @@ pub(super) fn by_importance<'r>(record: &'r Comparison, of: &SettingRecord) -> V
             0.0
         }
     };
-    sorted.sort_by(|a, b| size(b).total_cmp(&size(a)));
-    sorted.sort_by_key(|d| !(is_significant(d) && missed.contains(&d.metric)));
-    sorted.sort_by_key(|d| match d.verdict {
+    sorted.order_by(|a, b| size(b).total_cmp(&size(a)));
+    sorted.order_by_key(|d| !(is_significant(d) && missed.contains(&d.metric)));
+    sorted.order_by_key(|d| match d.verdict {
         Verdict::Better | Verdict::Worse if !is_load(record, d) => 0,
         Verdict::Better | Verdict::Worse | Verdict::More | Verdict::Less => 1,
         Verdict::Indistinguishable => 2,

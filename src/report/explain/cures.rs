@@ -11,6 +11,7 @@ use media::words::capital;
 use media::words::search::metric;
 use media::words::slo::{harm, label_of};
 use media::{Error, File};
+use sorted::{Order, Ordered};
 use study::explain::{Cure, CureOutcome, CureSearch, CuredFigure, Effort, Explanation, Price};
 use study::objectives::{Harm, Objective, Verdict};
 use study::{Consequences, Screened, holds};
@@ -23,7 +24,7 @@ const MAX_DRAWBACKS: usize = 2;
 /// Changes of settings and of code, in the order of their ranking.
 pub(crate) fn ranked<'a>(cures: &'a [Cure], search: &'a CureSearch) -> Vec<&'a Cure> {
     let reworks = search.reworks.iter().filter(|cure| cure.rank.is_some());
-    Vec::from_iter(cures.iter().chain(reworks).sorted_by_key(|cure| cure.rank))
+    Vec::from_iter(cures.iter().chain(reworks).ordered_by_key(|cure| cure.rank))
 }
 
 /// The fixes with all their details, and what else the search has found.
@@ -374,7 +375,7 @@ pub(crate) fn figures(cure: &Cure) -> Vec<String> {
             || (it.was, it.verdict) != (Verdict::Met, Verdict::Met) && has_moved && !is_doubtful
     };
     let mut open = Vec::from_iter(cure.figures.iter().filter(is_open));
-    open.sort_by_key(|it| {
+    open.order_by_key(|it| {
         (
             it.verdict.strength(),
             is_reached(it),

@@ -5,6 +5,7 @@ use itertools::Itertools;
 use media::document::{Document, Role};
 use media::style::Tone;
 use media::units::{clock, count, percent, seconds};
+use sorted::Order;
 use std::cmp::Reverse;
 use study::explain::{Burst, DegradedAnswers, Explanation, FindingKind};
 use study::explain::{ChainCount, LeftOut, Peak, Root, RootKind};
@@ -171,7 +172,7 @@ fn burst(burst: &Burst, origins: &[(&'static str, String)], doc: &mut Document) 
             None => chains.push(chain.clone()),
         }
     }
-    chains.sort_by_key(|it| Reverse(it.failed));
+    chains.order_by_key(|it| Reverse(it.failed));
     let (chains, rest) = chains.split_at(MAX_CHAINS.min(chains.len()));
     for (at, chain) in chains.iter().enumerate() {
         let workload = if several {

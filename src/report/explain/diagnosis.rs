@@ -10,6 +10,7 @@ use media::units::{listed, milliseconds, only_if, plural};
 use media::words::capital;
 use media::words::doubts::by_kind;
 use media::words::slo::{harm, label, measured, target};
+use sorted::Ordered;
 use study::explain::{Explanation, FindingKind};
 use study::objectives::{Harm, Verdict};
 use study::record::ObjectiveRecord;
@@ -92,7 +93,7 @@ fn open_slos(slos: &[ObjectiveRecord]) -> Vec<&ObjectiveRecord> {
     let is_missed = |slo: &ObjectiveRecord| slo.verdict == Verdict::Missed;
     let has_miss = open.clone().any(is_missed);
     let open = open.filter(|slo| !has_miss || is_missed(slo));
-    Vec::from_iter(open.sorted_by_key(|slo| (slo.met, slo.verdict.strength())))
+    Vec::from_iter(open.ordered_by_key(|slo| (slo.met, slo.verdict.strength())))
 }
 
 fn headline(explanation: &Explanation, diagnosis: &Diagnosis, most: usize, doc: &mut Document) {
@@ -182,7 +183,7 @@ impl StoryRoom {
 /// So many of the worst stories, in the order of time.
 pub(crate) fn in_order(diagnosis: &Diagnosis, most: usize) -> Vec<&Story> {
     let worst = diagnosis.stories.iter().take(most);
-    Vec::from_iter(worst.sorted_by(|a, b| a.when.partial_cmp(&b.when).expect("times are numbers")))
+    Vec::from_iter(worst.ordered_by(|a, b| a.when.partial_cmp(&b.when).expect("times are numbers")))
 }
 
 pub(crate) fn write_stories(diagnosis: &Diagnosis, runs: u32, room: StoryRoom, doc: &mut Document) {

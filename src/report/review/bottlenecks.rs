@@ -7,6 +7,7 @@ use super::limit::Limit;
 use super::words::{self, resource, whole_percent};
 use itertools::Itertools;
 use media::units::listed;
+use sorted::{Order, Ordered};
 use study::capacity::Resource;
 use study::review::{Case, Fill, Review};
 use study::{PlanTimeline, Purchase, PurchaseReason, PurchasedAmount, PurchasedUnit};
@@ -141,7 +142,7 @@ impl Bottleneck<'_> {
 }
 
 fn sort_by_date(all: &mut [Bottleneck<'_>]) {
-    all.sort_by_key(|it| {
+    all.order_by_key(|it| {
         it.months
             .map_or(usize::MAX, |months| months.ceil() as usize)
     });
@@ -163,7 +164,7 @@ pub(super) fn all(record: &Review) -> Vec<Bottleneck<'_>> {
         }
     }));
     if loss(record).is_some() {
-        all.sort_by(|a, b| a.full_at.total_cmp(&b.full_at));
+        all.order_by(|a, b| a.full_at.total_cmp(&b.full_at));
     }
     let Some(timeline) = dated(record) else {
         return all;
@@ -216,7 +217,7 @@ pub(super) fn overloaded(record: &Review, case: Case, load: f64) -> Option<Strin
     });
     let full = each
         .filter(|(_, share)| *share > 1.0)
-        .sorted_by(|a, b| b.1.total_cmp(&a.1));
+        .ordered_by(|a, b| b.1.total_cmp(&a.1));
     let texts = full
         .unique_by(|((owner, _), _)| owner.clone())
         .map(|((owner, kind), share)| {

@@ -3,6 +3,7 @@
 use super::{costs, words};
 use itertools::{Itertools, chain};
 use media::units::{joined, only_if};
+use sorted::Ordered;
 use study::review::{Concern, Headroom, Recommendation, Review, ReviewOutcome};
 
 /// Those that the timeline does not show, the optional ones last.
@@ -11,7 +12,7 @@ pub fn all(record: &Review) -> Vec<&Recommendation> {
         .recommendations
         .iter()
         .filter(|fix| fix.against != Concern::Capacity || record.timeline.is_none());
-    others.sorted_by_key(|fix| fix.is_optional).collect()
+    others.ordered_by_key(|fix| fix.is_optional).collect()
 }
 
 /// Why nothing is recommended.

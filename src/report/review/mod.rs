@@ -7,7 +7,7 @@ pub mod dates;
 pub mod deck;
 mod findings;
 mod first_screen;
-mod fixes;
+pub mod fixes;
 pub mod limit;
 pub mod plan;
 mod recommendations;
@@ -23,6 +23,7 @@ use media::document::{Document, Media, Table};
 use media::html::About;
 use media::style::{Style, Tone};
 use media::{Error, File};
+use sorted::Ordered;
 
 use itertools::{Itertools, chain};
 use media::units::{only_if, plural};
@@ -167,7 +168,7 @@ pub fn plan_files(plan: &Plan<'_>) -> Result<Vec<File>, Error> {
             None => format!("month-{at:02}"),
         },
     ));
-    let changes = chain(&timeline.purchases, &timeline.savings).sorted_by_key(|it| it.first);
+    let changes = chain(&timeline.purchases, &timeline.savings).ordered_by_key(|it| it.first);
     let changes = Vec::from_iter(changes.cloned());
     let table = DataTable::of(&changes)
         .text("first_month", |purchase| &months[purchase.first])

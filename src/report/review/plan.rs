@@ -6,6 +6,7 @@ use crate::sections::assumptions::open_bottleneck;
 use itertools::{Itertools, chain};
 use media::units::{only_if, plural};
 use media::words::by_key;
+use sorted::Ordered;
 use std::borrow::Cow;
 use std::ops::Range;
 use study::review::{self, Case, Footprint, Need, Review};
@@ -302,7 +303,7 @@ fn two_steps(record: &Review, ends: &review::Plan) -> PlanTimeline {
             .iter()
             .flat_map(move |need| differences(need, from(need), to(need)));
         changes
-            .sorted_by(|a, b| b.1.unwrap_or(0.0).total_cmp(&a.1.unwrap_or(0.0)))
+            .ordered_by(|a, b| b.1.unwrap_or(0.0).total_cmp(&a.1.unwrap_or(0.0)))
             .map(move |(amount, cost)| Purchase {
                 first,
                 last: None,

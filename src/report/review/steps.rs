@@ -6,6 +6,7 @@ use super::words::{self, load};
 use itertools::{Itertools, chain};
 use media::units::{amount, joined, only_if, plural};
 use media::words::{by_key, capital};
+use sorted::Order;
 use study::{Purchase, PurchaseReason, PurchasedAmount, PurchasedUnit};
 
 /// The changes of one month.
@@ -57,9 +58,9 @@ impl Plan<'_> {
         let (mut own, mut rest) = (self.steps(), Vec::new());
         if own.len() > most {
             let size = |step: &Step| step.cost.map_or(0.0, f64::abs);
-            own[1..].sort_by(|a, b| size(b).total_cmp(&size(a)));
+            own[1..].order_by(|a, b| size(b).total_cmp(&size(a)));
             rest = own.split_off(most - 1);
-            own.sort_by_key(|step| step.month);
+            own.order_by_key(|step| step.month);
         }
         let own = own.iter().map(|step| PlanRow {
             when: capital(&self.date(step.month)),

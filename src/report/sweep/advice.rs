@@ -8,6 +8,7 @@ use media::document::Document;
 use media::style::Tone;
 use media::units::{only_if, three_digits};
 use media::words::metric::metric;
+use sorted::Ordered;
 use study::objectives::Verdict;
 use study::sweep::{Outline, SweepRecord};
 use study::{Consequences, PriceItem, shell_line};
@@ -63,7 +64,7 @@ fn crossing(
         ))
     });
     let (low, high) = points
-        .sorted_by(|a, b| a.0.total_cmp(&b.0))
+        .ordered_by(|a, b| a.0.total_cmp(&b.0))
         .tuple_windows()
         .find(|(a, b)| a.2 * b.2 < 0.0)?;
     let place = low.0 + (high.0 - low.0) * low.2 / (low.2 - high.2);

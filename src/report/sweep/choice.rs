@@ -1,6 +1,7 @@
 //! Which figures of a sweep come first, and what is shown beside each.
 
 use media::units::recovered_of;
+use sorted::Order;
 use study::is_of_workload;
 use study::objectives::ObjectiveVerdict;
 use study::sweep::{Outline, SweepRecord};
@@ -27,7 +28,7 @@ pub fn by_interest(record: &SweepRecord) -> (Vec<usize>, usize) {
         usual.map_or(USUAL.len() + 1, |place| place + 1)
     };
     let mut order: Vec<usize> = (0..record.figures.len()).collect();
-    order.sort_by_key(rank);
+    order.order_by_key(rank);
     let first = order.iter().filter(|at| rank(at) <= USUAL.len()).count();
     (order, first)
 }

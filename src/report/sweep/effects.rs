@@ -11,6 +11,7 @@ use media::document::{Document, Table};
 use media::latex::{PaperColumn, PaperTable};
 use media::units::{joined, only_if, quoted};
 use media::words::shorten::broken;
+use sorted::Ordered;
 use study::record::Estimate;
 use study::sweep::{Outline, SweepRecord};
 use study::{Effects, MetricEffects, NoEffects};
@@ -69,7 +70,7 @@ impl<'a> EffectTable<'a> {
                 .unwrap_or(0.0)
         };
         let factors = effects.axes.iter().copied().enumerate();
-        let factors = factors.sorted_by(|a, b| share(b.0).total_cmp(&share(a.0)));
+        let factors = factors.ordered_by(|a, b| share(b.0).total_cmp(&share(a.0)));
         Ok(Self {
             outline,
             record,

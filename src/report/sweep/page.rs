@@ -12,6 +12,7 @@ use media::units::column::{ColumnFormat, zero_in_runs};
 use media::units::{listed, only_if, plural, recovery_time};
 use media::words::metric::is_maximum;
 use media::words::shorten::{broken, distinct};
+use sorted::Order;
 use std::collections::BTreeSet;
 use study::objectives::Verdict;
 use study::sweep::{CellResult, Outline, SweepRecord};
@@ -116,7 +117,7 @@ pub(crate) fn warnings(outline: &Outline, record: &SweepRecord, most: usize) -> 
     let of_cells = BTreeSet::from_iter(record.results.iter().flat_map(|r| &r.warnings));
     let mut of_cells = Vec::from_iter(of_cells);
     // Those of all cells come first: doubts about the model must not be cut off.
-    of_cells.sort_by_cached_key(|it| !record.results.iter().all(|r| r.warnings.contains(it)));
+    of_cells.order_by_cached_key(|it| !record.results.iter().all(|r| r.warnings.contains(it)));
     for text in of_cells.iter().take(most) {
         let own = record
             .results

@@ -9,6 +9,7 @@ use media::document::{Cell, Document, Table};
 use media::html::About;
 use media::style::verdict_mark;
 use media::units::{count, plural};
+use sorted::Ordered;
 use study::sweep::{Outline, SweepRecord};
 
 /// If there are more figures than this, the others are only in the tables.
@@ -100,7 +101,7 @@ fn varied(outline: &Outline, doc: &mut Document) {
         let number = |label: &str| axis.kind.number(label).unwrap_or(f64::NAN);
         let labels = labels
             .unique()
-            .sorted_by(|a, b| number(a).total_cmp(&number(b)));
+            .ordered_by(|a, b| number(a).total_cmp(&number(b)));
         let values = match labels.as_slice() {
             all @ [first, .., last] if all.len() > 24 => {
                 format!("{} values, from {first} to {last}", all.len())

@@ -7,6 +7,7 @@ use super::{Ranking, values};
 use media::document::{Cell, Document, Table};
 use media::style::verdict_mark;
 use media::units::count;
+use sorted::Order;
 use study::sweep::{Outline, SweepRecord};
 use study::{Better, MetricKey};
 
@@ -42,7 +43,7 @@ impl BestCells {
                     .mean
                     .map_or(f64::INFINITY, |mean| sign * mean)
             };
-            cells.sort_by(|a, b| loss(a).total_cmp(&loss(b)));
+            cells.order_by(|a, b| loss(a).total_cmp(&loss(b)));
             title = format!(
                 "The {number} cells with the {end} {}",
                 heading(record, first)

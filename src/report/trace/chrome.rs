@@ -5,6 +5,7 @@
 use super::lanes::{Lane, lanes};
 use serde::Serialize;
 use serde_json::{Map, Value, json};
+use sorted::Order;
 use std::collections::{BTreeMap, BTreeSet};
 use study::trace::record::{Span, SpanKind, Trace, Traces};
 
@@ -80,7 +81,7 @@ fn threads<'a>(traces: &Traces, lanes: &[Vec<Lane<'a>>]) -> BTreeMap<Lane<'a>, (
         }
     }
     let mut order = Vec::from_iter(firsts.keys().copied());
-    order.sort_by_key(|service| firsts[service]);
+    order.order_by_key(|service| firsts[service]);
     let pids: BTreeMap<&str, u32> = order.into_iter().zip(1..).collect();
     let lanes = Vec::from_iter(BTreeSet::from_iter(lanes.iter().flatten().copied()));
     let mut threads = BTreeMap::new();

@@ -1,6 +1,7 @@
 //! Assigns spans to lanes. Two spans on a lane either do not overlap, or one is an ancestor that encloses the
 //! other, as viewers show one stack per thread.
 
+use sorted::Order;
 use std::collections::BTreeMap;
 use std::iter::successors;
 use study::trace::record::{Span, Traces};
@@ -25,7 +26,7 @@ pub(super) fn lanes(traces: &Traces) -> Vec<Vec<Lane<'_>>> {
         .collect();
     let span = |(trace, index): (usize, usize)| -> &Span { &traces.traces[trace].spans[index] };
     // If spans begin at the same time, a parent comes before its children, which may end after it.
-    order.sort_by_cached_key(|&which| {
+    order.order_by_cached_key(|&which| {
         let (span, depth) = (span(which), ancestors(traces, which).count());
         (span.start_ns, depth, core::cmp::Reverse(span.end_ns), which)
     });

@@ -1,6 +1,7 @@
 //! The rows of a waterfall. A request at an instance shares a row with the attempt that led there; the activities
 //! of its bar show what it does. A call has its own row only if it made several attempts.
 
+use sorted::Order;
 use std::iter::successors;
 use study::trace::record::{Span, SpanKind, Trace};
 
@@ -46,7 +47,7 @@ pub(super) struct Row {
 pub(super) fn rows(trace: &Trace) -> Vec<Row> {
     let mut children = Span::children(&trace.spans);
     for below in &mut children {
-        below.sort_by_key(|&index| (trace.spans[index].start_ns, index));
+        below.order_by_key(|&index| (trace.spans[index].start_ns, index));
     }
     let mut rows: Vec<Row> = Vec::new();
     // Spans that are still to be added, the next one last, each with its parent row.
@@ -173,7 +174,7 @@ fn row(span: &Span, above: Option<usize>, rows: &[Row]) -> Row {
 /// many rows are hidden after which one.
 pub(super) fn folded(rows: &[Row], most: usize) -> (Vec<usize>, Vec<(usize, usize)>) {
     let mut by_length: Vec<usize> = (0..rows.len()).collect();
-    by_length.sort_by_key(|&index| (core::cmp::Reverse(rows[index].to - rows[index].from), index));
+    by_length.order_by_key(|&index| (core::cmp::Reverse(rows[index].to - rows[index].from), index));
     let mut shown = vec![false; rows.len()];
     let mut count = 0;
     for index in by_length {

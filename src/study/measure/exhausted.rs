@@ -10,6 +10,7 @@ use crate::schedule::Schedule;
 use crate::windows::Windows;
 use model::Scheduling;
 use record::{Exhausted, Resource, edge};
+use sorted::Order;
 use std::collections::BTreeMap;
 
 /// The utilization from which a service or a node is called saturated, in every result. A single server then makes
@@ -70,7 +71,7 @@ impl Exhaustion {
             .iter()
             .filter(|((owner, _), _)| !matches!(owner, Owner::Node(_)));
         let mut all = Vec::from_iter(of_services.map(|(_, it)| it.clone()));
-        all.sort_by(|a, b| {
+        all.order_by(|a, b| {
             let [first, second] = [a, b].map(|it| (&it.service, it.resource, &it.call, &it.pool));
             b.time.total_cmp(&a.time).then(first.cmp(&second))
         });

@@ -13,7 +13,7 @@ pub(crate) struct FaultLog {
 
 /// How often a fault was active after the warm-up.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub(crate) struct Strikes {
+pub struct Strikes {
     pub(crate) count: u64,
     /// Nanoseconds.
     pub(crate) active: u128,

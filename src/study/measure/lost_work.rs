@@ -6,6 +6,7 @@ use crate::figures::queue::delay_slos;
 use clock::Duration;
 use itertools::Itertools;
 use model::{LatencyQuantile, Model, late_without_slo_after, rough_idle_time_ns};
+use sorted::Ordered;
 
 /// The highest SLO for the slowest requests or messages. That for the median says nothing about a single one.
 pub(crate) fn tail_limit(slos: &[(LatencyQuantile, Duration)]) -> Option<Duration> {
@@ -43,5 +44,5 @@ pub fn default_limits(model: &Model) -> Vec<Duration> {
     let limits = workloads
         .map(|id| request_limit(model, id))
         .chain(queues.map(|id| message_limit(model, id)));
-    limits.sorted().dedup().collect()
+    limits.ordered().dedup().collect()
 }

@@ -10,6 +10,7 @@ use itertools::Itertools;
 use model::Model;
 use record::Harm;
 use record::error::StudyError;
+use sorted::Ordered;
 use std::ops::{Deref, Range};
 use std::sync::OnceLock;
 
@@ -116,7 +117,7 @@ impl Metrics {
                 end += chunk.len();
                 end - chunk.len()..end
             });
-            ranges.sorted_by_key(owner).collect()
+            ranges.ordered_by_key(owner).collect()
         });
         let found = components.binary_search_by_key(&(key.kind, key.component), owner);
         let mut own = found.map_or(0..0, |at| components[at].clone());

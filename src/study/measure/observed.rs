@@ -87,49 +87,49 @@ pub struct Observed {
     pub seconds: f64,
     pub workloads: Vec<Workload>,
     /// By workload, and then by queue.
-    pub(crate) transients: Vec<Transient>,
+    pub transients: Vec<Transient>,
     /// By workload; empty unless an error budget has incidents to pay for.
-    pub(crate) phases: Vec<Phases>,
+    pub phases: Vec<Phases>,
     pub services: Vec<Service>,
     /// By service that has one.
-    pub(crate) census: BTreeMap<usize, Census>,
-    pub(crate) nodes: Vec<Node>,
-    pub(crate) busiest: Busiest,
-    pub(crate) limits: BTreeMap<LimitOwner, Limit>,
+    pub census: BTreeMap<usize, Census>,
+    pub nodes: Vec<Node>,
+    pub busiest: Busiest,
+    pub limits: BTreeMap<LimitOwner, Limit>,
     /// By edge.
     pub calls: Vec<Call>,
     /// By pool of connections.
-    pub(crate) pools: Vec<Bulkhead>,
+    pub pools: Vec<Bulkhead>,
     /// By step.
     pub transactions: Vec<Transaction>,
     /// In the order of the replicated services.
     pub groups: Vec<Group>,
     /// By service.
-    pub(crate) discovery: Vec<Discovery>,
-    pub(crate) stores: Vec<Store>,
+    pub discovery: Vec<Discovery>,
+    pub stores: Vec<Store>,
     /// If the model follows orders.
     pub orders: Option<Orders>,
     pub queues: Vec<Queue>,
     /// By queue that several workloads can reach, then by workload.
-    pub(crate) queue_workloads: Vec<Messages>,
+    pub queue_workloads: Vec<Messages>,
     /// By workload with keys.
     pub keys: BTreeMap<usize, HurtKeys>,
     /// By service with batching.
-    pub(crate) batches: BTreeMap<usize, Batches>,
+    pub batches: BTreeMap<usize, Batches>,
     /// In the order in which the simulation numbers deployments and pushes.
     pub deployments: Vec<Deployment>,
     /// The fault, its start and its end, in the order of the starts.
     pub faults: Vec<(usize, Instant, Instant)>,
     /// By fault.
-    pub(crate) strikes: Vec<Strikes>,
+    pub strikes: Vec<Strikes>,
     /// Absent for a part of a replication, if no time was measured, and without windows of resources.
-    pub(crate) exhaustion: Option<Exhaustion>,
+    pub exhaustion: Option<Exhaustion>,
     /// Absent without a fault, and without all windows.
-    pub(crate) cascade: Option<Cascade>,
+    pub cascade: Option<Cascade>,
     /// Whether the system has not recovered from a push after the run.
     pub has_collapsed: bool,
     /// Only for a single replication that ran to its end.
-    pub(crate) sections: Option<Sectioned>,
+    pub sections: Option<Sectioned>,
 }
 
 impl Observed {

@@ -6,6 +6,7 @@
 use super::lost_work::request_limit;
 use clock::Duration;
 use model::{Model, Source, late_without_slo_after, rough_idle_time_ns};
+use sorted::Order;
 use stats::Histogram;
 
 /// The requests that the users of a workload would have sent in one replication.
@@ -45,7 +46,7 @@ impl Unsent {
                 .sum::<f64>()
         };
         // The longest waits are those that fail.
-        waits.sort_unstable();
+        waits.order();
         let (answered, unanswered) = waits.split_at(waits.len().saturating_sub(failed_later));
         let cycle = (think.mean_ns() + usual).max(MIN_CYCLE_NS);
         Self {

@@ -4,6 +4,7 @@ use measure::metrics::Unit;
 use record::RunRecord;
 use schemars::JsonSchema;
 use serde::Serialize;
+use sorted::Order;
 
 /// A figure whose correct value is known.
 #[derive(Clone, PartialEq, Debug, Serialize, JsonSchema)]
@@ -72,7 +73,7 @@ pub fn median_error(comparisons: &[CheckedFigure]) -> Option<f64> {
         .iter()
         .filter_map(|c| c.error().map(f64::abs))
         .collect();
-    errors.sort_by(f64::total_cmp);
+    errors.order_by(f64::total_cmp);
     let middle = errors.len().checked_sub(1)? / 2;
     Some((errors[middle] + errors[errors.len() / 2]) / 2.0)
 }

@@ -9,7 +9,6 @@ use crate::output::atomic_swap::FolderLock;
 use crate::output::contents::Contents;
 use crate::output::ownership::ResultKind;
 use crate::sweep::cells::{CellStore, file_of_cell};
-use itertools::Itertools;
 use measure::json::{to_json, write_json};
 use record::RunRecord;
 use record::error::StudyError;
@@ -18,6 +17,7 @@ use search::sweep::design::SweepDesign;
 use search::sweep::{Outline, SweepRecord};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
+use sorted::Ordered;
 use std::cmp::Reverse;
 use std::path::Path;
 use std::{fs, io};
@@ -64,7 +64,7 @@ pub fn results(folder: &Path) -> Vec<ResultKind> {
     let readable = ResultKind::ALL.into_iter();
     let readable = readable.filter(|kind| *kind != ResultKind::Traces);
     let there = readable.filter_map(|kind| Some((time(&kind).ok()?, kind)));
-    let there = there.sorted_by_key(|(time, _)| Reverse(*time));
+    let there = there.ordered_by_key(|(time, _)| Reverse(*time));
     there.map(|(_, kind)| kind).collect()
 }
 

@@ -9,6 +9,7 @@ use itertools::Itertools;
 use measure::observed::Pooled;
 use rayon::prelude::*;
 use record::error::StudyError;
+use sorted::Order;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
@@ -43,7 +44,7 @@ pub(crate) fn evaluate<T: Send>(
     let mut kept: Vec<Vec<T>> = variants.iter().map(|_| Vec::new()).collect();
     if progress.step(|| on_threads(count, &work)).is_some() {
         let mut results = std::mem::take(&mut *locked(&results));
-        results.sort_by_key(|(replication, ..)| *replication);
+        results.order_by_key(|(replication, ..)| *replication);
         for (_, at, result) in results {
             kept[at].push(*result);
         }

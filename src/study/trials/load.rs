@@ -6,6 +6,7 @@ use model::Model;
 use record::error::StudyError;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use sorted::Order;
 
 /// Workloads whose rate can be changed.
 #[derive(Clone, Debug)]
@@ -47,7 +48,7 @@ impl Load {
             });
         }
         let own: f64 = rated.iter().map(|(_, rate)| rate).sum();
-        rated.sort_by(|a, b| b.1.total_cmp(&a.1));
+        rated.order_by(|a, b| b.1.total_cmp(&a.1));
         let share = |(at, rate): &(usize, f64)| Share {
             workload: model.workloads[*at].name.clone(),
             share: rate / own,

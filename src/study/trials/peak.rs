@@ -15,6 +15,7 @@ use measure::objectives::objectives_of;
 use measure::wanted::Wanted;
 use model::{EventId, Model, RateProfile, RateSegment, Set, Source, Workload, timeline};
 use record::error::StudyError;
+use sorted::Ordered;
 
 /// A peak is held for the requests of the model's own run, but for no more events, and for no less time than this.
 const MAX_EVENTS_AT_PEAK: f64 = 7e5;
@@ -153,7 +154,7 @@ pub fn with_room(model: &Model, wanted: Vec<u32>) -> Vec<u32> {
         let crowds = placed.places.iter().zip(&running).map(|(places, count)| {
             let zones = places.iter().take(*count as usize).flatten().map(|it| it.0);
             zones
-                .sorted()
+                .ordered()
                 .dedup_with_count()
                 .map(|it| it.0)
                 .max()

@@ -2,6 +2,7 @@
 
 use crate::{Error, Project};
 use model::{Document, Location, Report, Template};
+use sorted::Order;
 
 /// The most rounds of reading and mending.
 const MAX_ROUNDS: usize = 500;
@@ -61,7 +62,7 @@ impl<'a> Draft<'a> {
     pub(super) fn rename(&mut self, key: Location, old: &str, new: &str) -> Result<(), Error> {
         let mut places = Vec::from_iter(self.name_at(&key, old));
         for _ in 0..MAX_ROUNDS {
-            places.sort_unstable();
+            places.order();
             places.dedup();
             for at in places.into_iter().rev() {
                 self.text.replace_range(at..at + old.len(), new);

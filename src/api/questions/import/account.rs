@@ -3,6 +3,7 @@
 use crate::Style;
 use import::{GapKind, MetricUse, MetricsAccount};
 use report::{rate, short_list};
+use sorted::Order;
 
 /// The lines of each list that fit one screen together. The notes have all gaps, and JSON has everything.
 const SHOWN: usize = 6;
@@ -13,7 +14,7 @@ const ROUTES: usize = 3;
 pub(super) fn page(account: &MetricsAccount, style: &Style) -> String {
     let lines = |all: &[MetricUse]| {
         let mut all = Vec::from_iter(all);
-        all.sort_by(|a, b| b.rate.total_cmp(&a.rate));
+        all.order_by(|a, b| b.rate.total_cmp(&a.rate));
         Vec::from_iter(all.into_iter().map(line))
     };
     short_list("Read from the metrics", &lines(&account.used), SHOWN, style)

@@ -6,6 +6,7 @@ use model::{Alternatives, Assumption, Loaded, Model, Set, Template};
 use report::rounded_percent;
 use schemars::JsonSchema;
 use serde::Serialize;
+use sorted::Order;
 use study::assumptions::{Assumed, ranked};
 use study::fit::{FittedValue, calibrate, compare};
 use study::validation::{CheckedFigure, median_error};
@@ -341,7 +342,7 @@ fn search(
                     .position(|value| value.path == one.first_path())
             })
         };
-        assumed.sort_by_cached_key(rank);
+        assumed.order_by_cached_key(rank);
         assumed.truncate(MAX_ASSUMED / 3);
     }
     let unknowns = assumed

@@ -12,6 +12,7 @@ use model::{Alternatives, Loaded, Model, Set, Template, Warmup};
 use report::{rate, resource};
 use schemars::JsonSchema;
 use serde::Serialize;
+use sorted::Order;
 use study::assumptions::{Assumed, Ranges, ranked};
 use study::{Load, Options, Progress, StudyError, Unit, first_limit};
 
@@ -220,7 +221,7 @@ impl SelfCheck {
                 .filter(|ratio| ratio.is_normal())
                 .map(|ratio| ratio.max(1.0 / ratio)),
         );
-        factors.sort_by(f64::total_cmp);
+        factors.order_by(f64::total_cmp);
         factors
             .get(factors.len() / 2)
             .map_or(MIN_MISFIT, |median| median.max(MIN_MISFIT))

@@ -7,6 +7,7 @@ use model::Assumption;
 use report::{rate, short_list};
 use schemars::JsonSchema;
 use serde::Serialize;
+use sorted::Order;
 
 /// More do not fit the screen.
 pub(super) const SHOWN: usize = 3;
@@ -67,7 +68,7 @@ pub(super) fn all(
     let (mut moving, others): (Vec<_>, Vec<_>) = (effects.iter())
         .map(|(assumption, loads)| (*assumption, loads.map(possible)))
         .partition(|(_, [low, high])| *high >= MIN_RANGE * low);
-    moving.sort_by(|(_, a), (_, b)| (b[1] / b[0]).total_cmp(&(a[1] / a[0])));
+    moving.order_by(|(_, a), (_, b)| (b[1] / b[0]).total_cmp(&(a[1] / a[0])));
     let assumed = (moving.iter()).filter_map(|(it, range)| of_assumption(it, Some(*range)));
     let mut assumed = Vec::from_iter(assumed);
     // The effects begin with the busiest services.

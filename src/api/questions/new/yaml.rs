@@ -1,6 +1,7 @@
 //! A call graph as a model file that a person can read and change.
 
 use super::alibaba::{Graph, Kind, Node};
+use sorted::Order;
 use std::collections::BTreeMap;
 
 /// Requests of users a second. Chosen: enough for every kind of request within a run, and little for one machine.
@@ -186,7 +187,7 @@ fn objective_ms(graph: &Graph) -> u32 {
         .into_iter()
         .zip(graph.shares.iter().copied())
         .collect();
-    slowest.sort_by(|(a, _), (b, _)| b.total_cmp(a));
+    slowest.order_by(|(a, _), (b, _)| b.total_cmp(a));
     let mut slower = 0.0;
     let typical = slowest.iter().find(|(_, share)| {
         slower += share;

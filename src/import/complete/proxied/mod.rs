@@ -5,6 +5,7 @@ mod unknown;
 
 pub(crate) use unknown::further_calls;
 
+use sorted::Order;
 use system::notation::names::{self, UsedNames};
 use system::{CallSettings, Endpoint, Origin, Route, Service, Sourced, Step, System, routes};
 
@@ -122,7 +123,7 @@ fn lead_calls(proxy: &str, untraced: &[String], system: &mut System) {
         let mut own: Vec<(u8, CallSettings)> = own
             .filter_map(|known| Some((known.fits(&from, &to, &endpoint)?, known.clone())))
             .collect();
-        own.sort_by_key(|(closeness, _)| std::cmp::Reverse(*closeness));
+        own.order_by_key(|(closeness, _)| std::cmp::Reverse(*closeness));
         for (_, mut settings) in own {
             (settings.to, settings.endpoint) = (proxy.to_owned(), Some(through.clone()));
             system.settings.push(settings);

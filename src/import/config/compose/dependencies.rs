@@ -4,7 +4,7 @@ use super::{ComposeServices, Service, hosts};
 use crate::document::Value;
 use crate::files::Files;
 use crate::parts::{Mention, Source};
-use std::collections::BTreeMap;
+use sorted::SortedMap;
 use system::System;
 
 impl ComposeServices {
@@ -67,7 +67,7 @@ impl Service {
 
 /// Notes networks and shared volumes, which do not show whether services call each other.
 pub(super) fn note_shared_resources(services: &[Service], system: &mut System) {
-    let mut volumes: BTreeMap<&str, Vec<&str>> = BTreeMap::default();
+    let mut volumes: SortedMap<&str, Vec<&str>> = SortedMap::default();
     let mut networks = false;
     for service in services {
         networks |= service.node.get("networks").exists();

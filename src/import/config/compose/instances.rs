@@ -5,7 +5,7 @@ use super::{Service, environment, hosts, image, volumes};
 use crate::files::addresses::{addresses, is_own_address};
 use crate::files::sockets::{Mounts, listeners};
 use crate::files::{Files, is_loopback, is_socket, local_port};
-use std::collections::{BTreeMap, BTreeSet};
+use sorted::{Order, SortedMap, SortedSet};
 use system::System;
 use system::notation::names;
 
@@ -22,11 +22,11 @@ pub(super) fn names(
     let mut groups = Groups((0..services.len()).collect());
     let pools = balanced(services, reader, files, &mut groups);
     let likenesses = Vec::from_iter(services.iter().map(|service| Likeness::new(service, files)));
-    let places = BTreeMap::from_iter(services.iter().map(|service| &*service.name).zip(0..));
-    let pooled = BTreeSet::from_iter(pools.iter().map(|pool| groups.first(pool.first)));
+    let places = SortedMap::from_iter(services.iter().map(|service| &*service.name).zip(0..));
+    let pooled = SortedSet::from_iter(pools.iter().map(|pool| groups.first(pool.first)));
     let is_pooled =
         Vec::from_iter((0..services.len()).map(|at| pooled.contains(&groups.first(at))));
-    let mut firsts = BTreeMap::new();
+    let mut firsts = SortedMap::new();
     for (at, likeness) in likenesses.iter().enumerate() {
         let first = *firsts.entry(likeness).or_insert(at);
         // Traces may tell them apart, and so may a proxy that has a group for each.
@@ -56,7 +56,7 @@ pub(super) fn names(
             names[at] = traced[at].clone().unwrap_or(name.clone());
         }
     }
-    let mut first_names = BTreeMap::new();
+    let mut first_names = SortedMap::new();
     for (Likeness { stem, image, .. }, name) in likenesses.iter().zip(&names) {
         let first = *first_names.entry((stem, image)).or_insert(name);
         if first != name && !places.contains_key(stem) {
@@ -101,7 +101,7 @@ impl Groups {
 
     /// The services of each group.
     fn all(&self) -> impl Iterator<Item = Vec<usize>> {
-        let mut groups: BTreeMap<usize, Vec<usize>> = BTreeMap::new();
+        let mut groups: SortedMap<usize, Vec<usize>> = SortedMap::new();
         for at in 0..self.0.len() {
             groups.entry(self.first(at)).or_default().push(at);
         }
@@ -124,7 +124,7 @@ fn balanced(
     files: &Files,
     groups: &mut Groups,
 ) -> Vec<Pool> {
-    let mut places = BTreeMap::new();
+    let mut places = SortedMap::new();
     for (at, service) in services.iter().enumerate() {
         for name in hosts::names(service) {
             places.insert(name, at);
@@ -138,7 +138,7 @@ fn balanced(
         }
     }
     // Traefik divides requests among containers whose labels name one service.
-    let mut labelled = BTreeMap::new();
+    let mut labelled = SortedMap::new();
     for (at, service) in services.iter().enumerate() {
         if let Some(name) = hosts::traefik_service(service) {
             groups.join(*labelled.entry(name).or_insert(at), at);
@@ -245,7 +245,7 @@ impl<'a> Likeness<'a> {
                 }
             }
         }
-        dependencies.sort_unstable();
+        dependencies.order();
         Self {
             stem: stem(&service.name),
             image: image(&service.node).unwrap_or_default(),

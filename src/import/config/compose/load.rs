@@ -8,7 +8,7 @@ use crate::document::unread::add_unread;
 use crate::document::variables::{self, Variables, interpolated, known};
 use crate::document::{Node, Value, yaml};
 use crate::files::file_name;
-use std::collections::{BTreeMap, BTreeSet};
+use sorted::{SortedMap, SortedSet};
 use std::rc::Rc;
 use system::System;
 use system::notation::Words;
@@ -32,23 +32,23 @@ pub(super) struct Loader<'a> {
     pub(super) open: Open<'a>,
     pub(super) system: &'a mut System,
     /// The Compose files that were read, by path.
-    pub(super) documents: BTreeMap<String, Document>,
+    pub(super) documents: SortedMap<String, Document>,
     /// The paths of the files whose services were added; each is included once.
-    pub(super) included: BTreeSet<String>,
+    pub(super) included: SortedSet<String>,
 }
 
 /// Compose files that are merged, and their variables.
 pub(super) struct Project {
     variables: Variables,
     /// Files with the variables put in, by path.
-    interpolated: BTreeMap<String, Rc<Document>>,
+    interpolated: SortedMap<String, Rc<Document>>,
 }
 
 /// Services in the order of the files, each name once.
 #[derive(Default)]
 pub(super) struct Services {
     pub(super) all: Vec<Service>,
-    places: BTreeMap<String, usize>,
+    places: SortedMap<String, usize>,
 }
 
 impl Services {
@@ -90,7 +90,7 @@ impl Loader<'_> {
     ) -> Vec<Service> {
         let mut project = Project {
             variables,
-            interpolated: BTreeMap::new(),
+            interpolated: SortedMap::new(),
         };
         let mut services = Services::default();
         for path in paths {
@@ -241,7 +241,7 @@ impl Loader<'_> {
             ));
         }
         // Of two variables with one name, the last counts.
-        let mut seen = BTreeSet::new();
+        let mut seen = SortedSet::new();
         entries.reverse();
         entries.retain(|(key, _)| seen.insert(key.clone()));
         entries.reverse();

@@ -4,7 +4,7 @@ use super::Service;
 use crate::document::Node;
 use crate::document::Notes;
 use crate::memory;
-use std::collections::BTreeSet;
+use sorted::{Order, SortedSet};
 use system::machines::Kind;
 use system::notation::units;
 use system::{Origin, Sourced, System};
@@ -15,7 +15,7 @@ const HOST: &str = "host";
 const SHARES: f64 = 1024.0;
 
 /// Cores that containers share, with the names of their services, and where each is tied to them.
-type Tied<'a> = (BTreeSet<u16>, Vec<(&'a str, &'a Node)>);
+type Tied<'a> = (SortedSet<u16>, Vec<(&'a str, &'a Node)>);
 
 /// Puts services on the machine. Those whose sets of cores overlap share all of these cores.
 pub(super) fn add(services: &[(&Service, &str)], system: &mut System) {
@@ -40,7 +40,7 @@ pub(super) fn add(services: &[(&Service, &str)], system: &mut System) {
         sets = apart;
         sets.push(own);
     }
-    sets.sort_by_key(|(cores, _)| cores.first().copied());
+    sets.order_by_key(|(cores, _)| cores.first().copied());
     for (cores, names) in &sets {
         let machine = name_of(cores);
         let count = Sourced::new(cores.len() as f64, names[0].1.origin());
@@ -98,8 +98,8 @@ impl Service {
 }
 
 /// The cores in a set such as `0-3,6`.
-fn cores_in(set: &str) -> Option<BTreeSet<u16>> {
-    let mut cores = BTreeSet::new();
+fn cores_in(set: &str) -> Option<SortedSet<u16>> {
+    let mut cores = SortedSet::new();
     for part in set.split(',') {
         let (first, last) = part.split_once('-').unwrap_or((part, part));
         let [first, last] = [first, last].map(|end| end.trim().parse::<u16>().ok());
@@ -113,7 +113,7 @@ fn cores_in(set: &str) -> Option<BTreeSet<u16>> {
 }
 
 /// `cpu0`, or `cpus0-3` by the first and the last.
-fn name_of(cores: &BTreeSet<u16>) -> String {
+fn name_of(cores: &SortedSet<u16>) -> String {
     let [first, last] = [cores.first(), cores.last()].map(|core| core.copied().unwrap_or(0));
     if first == last {
         format!("cpu{first}")

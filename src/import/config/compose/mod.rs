@@ -19,7 +19,7 @@ use super::document::unread::note_unread;
 use super::files::{Container, Files, Program, file_name};
 use super::parts::{self, Mention, Running, Source};
 use super::traced::{Identity, Traced, reported_name};
-use std::collections::{BTreeMap, BTreeSet};
+use sorted::{SortedMap, SortedSet};
 use system::System;
 use system::roles::Role;
 
@@ -42,9 +42,9 @@ struct Document {
 pub(crate) struct ComposeServices {
     documents: Vec<Document>,
     /// The texts of files of variables, and of files that others refer to, by path.
-    texts: BTreeMap<String, String>,
+    texts: SortedMap<String, String>,
     /// The paths of the files that were found in folders.
-    found: BTreeSet<String>,
+    found: SortedSet<String>,
     /// The paths of the files that were read because others refer to them.
     pub(super) opened: Vec<String>,
     /// The main file and the services of each project, until they are joined.
@@ -158,7 +158,7 @@ impl ComposeServices {
             .flat_map(|one| one.node.get("depends_on").entries());
         let ends = conditions
             .filter(|(_, it)| it.get("condition").str() == "service_completed_successfully");
-        let ends: BTreeSet<String> = ends.map(|(name, _)| name.clone()).collect();
+        let ends: SortedSet<String> = ends.map(|(name, _)| name.clone()).collect();
         let traced = Traced::new(system, all.iter().map(|one| one.node.get("image").str()));
         let (mut names, mut generators) = (Vec::new(), Vec::new());
         for service in all {

@@ -8,7 +8,7 @@ use crate::document::Notes;
 use crate::document::variables::{self, Variables, interpolated, known};
 use crate::files::file_name;
 use crate::parts::{Description, Platform};
-use std::collections::{BTreeMap, BTreeSet};
+use sorted::{Order, SortedMap, SortedSet};
 use system::System;
 
 impl ComposeServices {
@@ -20,8 +20,8 @@ impl ComposeServices {
         system: &mut System,
     ) -> Vec<(String, Variables)> {
         let mut loader = Loader {
-            documents: BTreeMap::new(),
-            included: BTreeSet::new(),
+            documents: SortedMap::new(),
+            included: SortedSet::new(),
             dot_envs: Vec::new(),
             compose: self,
             add_file,
@@ -40,7 +40,7 @@ impl ComposeServices {
         }
         let given = loader.given_variables();
         let mut folders: Vec<&str> = paths.iter().map(|path| parent(path)).collect();
-        let mut seen = BTreeSet::new();
+        let mut seen = SortedSet::new();
         folders.retain(|folder| seen.insert(*folder));
         let mut projects = Vec::new();
         for folder in folders {
@@ -85,7 +85,7 @@ impl ComposeServices {
     }
 
     /// Makes one system of the projects, without those of the `unused` files.
-    pub(crate) fn join_projects(&mut self, unused: &BTreeSet<String>, system: &mut System) {
+    pub(crate) fn join_projects(&mut self, unused: &SortedSet<String>, system: &mut System) {
         let mut services = Services::default();
         let used = self
             .projects
@@ -128,8 +128,8 @@ impl Loader<'_> {
         let paths = lists
             .flat_map(Node::items)
             .map(|file| file.get("path").or(file).str());
-        let used: BTreeSet<&str> = paths.map(file_name).collect();
-        let folders: BTreeSet<&str> = self.documents.keys().map(|path| parent(path)).collect();
+        let used: SortedSet<&str> = paths.map(file_name).collect();
+        let folders: SortedSet<&str> = self.documents.keys().map(|path| parent(path)).collect();
         let is_default = |path: &str| file_name(path) == ".env" && folders.contains(parent(path));
         let compose = &self.compose;
         let given = compose.texts.iter().filter(|(path, _)| {
@@ -141,8 +141,8 @@ impl Loader<'_> {
     }
 
     /// The paths of the files that others include or extend.
-    fn parts(&self, projects: &[(Vec<String>, Variables)]) -> BTreeSet<String> {
-        let mut parts = BTreeSet::new();
+    fn parts(&self, projects: &[(Vec<String>, Variables)]) -> SortedSet<String> {
+        let mut parts = SortedSet::new();
         for (paths, variables) in projects {
             for path in paths {
                 let node = &self.documents[path].node;
@@ -170,7 +170,7 @@ impl Loader<'_> {
     /// Puts the files of a project in order. Of a folder, it keeps those that `docker compose up` reads there.
     fn choose(&mut self, paths: &mut Vec<String>, variables: &Variables) {
         // A shell puts `compose.prod.yaml` before `compose.yaml`.
-        paths.sort_by_key(|path| file_name(path).matches('.').count());
+        paths.order_by_key(|path| file_name(path).matches('.').count());
         let Some(main) = paths
             .iter()
             .find(|path| default_place(path) == Some(1))

@@ -7,7 +7,7 @@ use crate::document::Notes;
 use crate::document::Sites;
 use crate::document::unread::{add_unread, is_failure_handling};
 use crate::files::Files;
-use std::collections::{BTreeMap, BTreeSet};
+use sorted::{SortedMap, SortedSet};
 use system::notation::{guess, units};
 use system::roles::{add_role, is_backing_service, is_called_at_startup};
 use system::{Addition, Origin, Sourced, System};
@@ -16,7 +16,7 @@ impl ComposeServices {
     /// Adds the services. Where manifests of Kubernetes describe the same one, their numbers count.
     pub(super) fn add_resources(&self, files: &mut Files, system: &mut System) {
         let is_swarm = self.is_swarm(files);
-        let mut counts: BTreeMap<&str, u32> = BTreeMap::new();
+        let mut counts: SortedMap<&str, u32> = SortedMap::new();
         let mut placed = Vec::new();
         for (service, name) in self.services.iter().zip(&self.model_names) {
             let node = &service.node;
@@ -89,7 +89,7 @@ impl ComposeServices {
     /// Says how callers find the replicas of a service that no proxy is in front of.
     pub(crate) fn add_discovery(&self, files: &Files, system: &mut System) {
         let routes = system.services.iter().flat_map(|service| &service.routes);
-        let proxied: BTreeSet<String> = routes.map(|(to, _)| to.clone()).collect();
+        let proxied: SortedSet<String> = routes.map(|(to, _)| to.clone()).collect();
         let is_swarm = self.is_swarm(files);
         for (service, name) in self.services.iter().zip(&self.model_names) {
             let is_replicated = service.replicas().integer().is_some_and(|count| count > 1);
@@ -161,7 +161,7 @@ impl Service {
 
     /// Records its containers under its names. In a swarm, these have one virtual address, and `tasks.NAME` has all.
     fn add_addresses(&self, count: u32, is_swarm: bool, files: &mut Files) {
-        let mut names = BTreeSet::from([format!("tasks.{}", self.name)]);
+        let mut names = SortedSet::from([format!("tasks.{}", self.name)]);
         if !is_swarm || self.node.at("deploy.endpoint_mode").peek() == "dnsrr" {
             names.extend(
                 hosts::names(self)

@@ -1,8 +1,7 @@
 //! The one way in which readers say where a value can be added.
 
-use std::collections::BTreeSet;
-
 use super::tree::{Node, Value};
+use sorted::SortedSet;
 use system::{Addition, Site, System};
 
 /// Values of a model, each with what a file has for it: see [`Site`].
@@ -28,7 +27,7 @@ impl Sites for System {
         let (Some(sites), Some(first)) = (&mut self.sites, at.first()) else {
             return;
         };
-        let lines = BTreeSet::from_iter(at.iter().map(|node| node.line));
+        let lines = SortedSet::from_iter(at.iter().map(|node| node.line));
         sites.all.extend(rows.iter().map(|(value, text)| Site {
             service: service.to_owned(),
             value: (*value).to_owned(),

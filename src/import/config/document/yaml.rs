@@ -3,7 +3,7 @@
 
 use super::tree::{Node, ParseError, Value};
 use granit_parser::{Event, Parser, ScalarStyle, Tag};
-use std::collections::BTreeMap;
+use sorted::SortedMap;
 
 /// The maximum nesting, and the maximum number of values with aliases expanded.
 const MAX_DEPTH: usize = 200;
@@ -131,7 +131,7 @@ struct OpenCollection {
 struct Builder {
     documents: Vec<Node>,
     open: Vec<OpenCollection>,
-    anchors: BTreeMap<usize, Node>,
+    anchors: SortedMap<usize, Node>,
     nodes: usize,
     /// The lines of the file before the text that is parsed.
     lines_before: usize,
@@ -272,7 +272,7 @@ fn appended_objects(items: Vec<Node>) -> Vec<Node> {
 /// duplicate key the last value counts, as with most tools.
 fn entries(items: Vec<Node>) -> Vec<(String, Node)> {
     let mut own: Vec<(String, Node)> = Vec::new();
-    let mut places = BTreeMap::<String, usize>::new();
+    let mut places = SortedMap::<String, usize>::new();
     let mut merged = Vec::new();
     let mut items = items.into_iter();
     while let (Some(key), Some(value)) = (items.next(), items.next()) {

@@ -11,10 +11,10 @@ use super::files::addresses::{is_own_address, names_address, with_port};
 use super::files::{Files, file_name};
 use super::parts::{self, Mention, Source};
 use crate::document::Notes;
+use sorted::{Order, SortedMap};
 use system::notation::{Words, names};
 
 use policies::{add_layers, is_policy, span};
-use std::collections::BTreeMap;
 use system::{CallSettings, Origin, Route, Slot, System};
 
 /// Sections about logs, sign-in and the server itself.
@@ -134,7 +134,7 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
     let mut routes = yarp::routes(document, &from, files, system);
     routes.extend(ocelot::routes(document, &from, files, system));
     // In both gateways, the route for the fewest paths takes a request.
-    routes.sort_by_key(|(route, _)| std::cmp::Reverse(route.paths.text().len()));
+    routes.order_by_key(|(route, _)| std::cmp::Reverse(route.paths.text().len()));
     for (route, origin) in routes {
         system.service(&from).entry = true;
         system.add_route(&from, route, origin);
@@ -142,7 +142,7 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
     let mut calls = Calls::default();
     calls.add("", document);
     // By section: the service at its address. Without other files, a client is named after its section.
-    let mut callees = BTreeMap::new();
+    let mut callees = SortedMap::new();
     for (section, key, place) in &calls.addresses {
         if files.hosts.is_empty() && calls.clients.iter().any(|client| client.name == *section) {
             continue;

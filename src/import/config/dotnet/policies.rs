@@ -5,6 +5,7 @@ use crate::document::Node;
 use crate::document::Notes;
 use crate::document::Sites;
 use crate::illegal;
+use sorted::Order;
 use system::notation::{self, FlowMap, Words, duration, guess, units};
 use system::{CallSettings, Origin, Slot, System};
 
@@ -134,7 +135,7 @@ impl<'a> Options<'a> {
             key.contains("timeout") && time_of(key, value.peek()) > Some(0.0)
         });
         let mut times = Vec::from_iter(named.filter_map(|(key, value)| time(key, value)));
-        times.sort_by(f64::total_cmp);
+        times.order_by(f64::total_cmp);
         times.dedup();
         times.into_iter().map(duration).collect()
     }

@@ -8,6 +8,7 @@ use crate::document::Sites;
 use crate::files::{Files, is_loopback};
 use crate::parts::Backend;
 use crate::proxies::routes::Layers;
+use sorted::Order;
 use system::checks::{CheckKind, GRPC_HEALTH_PATH, ONLY_CONNECTS};
 use system::notation::{self, Balancer, FlowMap};
 use system::roles::is_monitoring;
@@ -366,7 +367,7 @@ fn priority(group: &Node) -> u32 {
 fn groups(cluster: &Node) -> Vec<&Node> {
     let mut groups = Vec::from_iter(cluster.at("load_assignment.endpoints").items());
     groups.retain(|group| !group.get("lb_endpoints").items().is_empty());
-    groups.sort_by_key(|group| priority(group));
+    groups.order_by_key(|group| priority(group));
     groups
 }
 

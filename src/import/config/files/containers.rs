@@ -3,7 +3,7 @@
 use super::Files;
 use super::sockets::Mounts;
 use crate::document::variables::Variables;
-use std::collections::BTreeSet;
+use sorted::SortedSet;
 
 /// What the configuration of a proxy tells before any service is known.
 pub(crate) struct Proxy {
@@ -99,7 +99,7 @@ impl Files {
 
     /// The services that a proxy reaches at `127.0.0.1`, itself among them. `None` if it is in the network of its
     /// machine, or no container runs it: then any service may have a port there.
-    pub(crate) fn beside(&self, proxy: &str) -> Option<BTreeSet<&str>> {
+    pub(crate) fn beside(&self, proxy: &str) -> Option<SortedSet<&str>> {
         let own = self.containers.iter().find(|one| one.service == proxy)?;
         let beside = (self.containers.iter()).filter(|one| one.network == own.network);
         (own.network != Network::Host).then(|| beside.map(|one| &*one.service).collect())

@@ -1,7 +1,7 @@
 //! The services behind host names and addresses.
 
 use super::{Files, file_name, is_socket};
-use std::collections::BTreeMap;
+use sorted::SortedMap;
 use std::net::Ipv4Addr;
 use std::ops::Deref;
 use system::notation::units::letters;
@@ -10,13 +10,13 @@ use system::notation::{Words, names};
 /// By host name, `:port` of this machine, or name of a socket: the service.
 #[derive(Default)]
 pub(crate) struct Hosts {
-    services: BTreeMap<String, String>,
+    services: SortedMap<String, String>,
     /// By `spelling`: the first host name that has it.
-    spellings: BTreeMap<String, String>,
+    spellings: SortedMap<String, String>,
 }
 
 impl Deref for Hosts {
-    type Target = BTreeMap<String, String>;
+    type Target = SortedMap<String, String>;
 
     fn deref(&self) -> &Self::Target {
         &self.services

@@ -16,7 +16,7 @@ pub(super) use program::Program;
 
 use super::document::variables::Variables;
 use hosts::Hosts;
-use std::collections::{BTreeMap, BTreeSet};
+use sorted::{SortedMap, SortedSet};
 use system::System;
 use system::notation::{Words, names};
 
@@ -29,24 +29,24 @@ pub struct Files {
     /// The length of the path of the folder in which all files are; 0 for a single file.
     common_folder: usize,
     /// For a file inside of another: what it is called there.
-    inside: BTreeMap<usize, String>,
+    inside: SortedMap<usize, String>,
     pub(super) hosts: Hosts,
     /// By host name in Compose files: the number of addresses that Docker's DNS gives for it.
-    pub(super) dns: BTreeMap<String, u32>,
+    pub(super) dns: SortedMap<String, u32>,
     /// The services that manifests or Compose files describe, each with its namespace if a file names one.
-    pub(super) described: BTreeMap<String, Option<String>>,
+    pub(super) described: SortedMap<String, Option<String>>,
     /// The hosts of containers that are no part of the system.
-    pub(super) left_out: BTreeSet<String>,
+    pub(super) left_out: SortedSet<String>,
     /// The names under which users reach the system.
-    pub(super) public_hosts: BTreeSet<String>,
+    pub(super) public_hosts: SortedSet<String>,
     /// The namespaces that are imported; all if there is none.
     pub(super) namespaces: Vec<String>,
     /// By port of the machine on which the containers run: the service.
-    pub(super) published: BTreeMap<String, String>,
+    pub(super) published: SortedMap<String, String>,
     /// By service in manifests: its versions.
-    pub(super) versions: BTreeMap<String, Vec<Version>>,
+    pub(super) versions: SortedMap<String, Vec<Version>>,
     /// By file: the service that reads it.
-    pub(super) readers: BTreeMap<usize, String>,
+    pub(super) readers: SortedMap<usize, String>,
     /// Files of variables, with their names.
     pub variables: Vec<(String, Variables)>,
 

@@ -1,7 +1,7 @@
 //! Finds the service behind a Unix socket by the volume that holds it: many programs call theirs `app.sock`.
 
 use super::{Files, file_name, is_socket};
-use std::collections::BTreeSet;
+use sorted::SortedSet;
 use system::notation::names;
 
 /// The volumes of a container.
@@ -42,7 +42,7 @@ impl Mounts {
 pub(crate) fn listeners<'a, T: Ord>(
     source: &str,
     containers: impl Iterator<Item = (T, &'a Mounts)>,
-) -> BTreeSet<T> {
+) -> SortedSet<T> {
     let fits = containers.filter_map(|(container, mounts)| Some((container, mounts.fit(source)?)));
     let mut fits = Vec::from_iter(fits);
     let best = fits.iter().map(|(_, fit)| *fit).max();

@@ -9,7 +9,7 @@ use crate::parts::Backend;
 use crate::proxies::RETRIES_BROKEN;
 use crate::proxies::directives::{Directive, Scope, unread};
 use crate::proxies::group::{self, Group, Method};
-use std::collections::BTreeSet;
+use sorted::{Order, SortedSet};
 use system::checks::{CheckKind, ONLY_CONNECTS};
 use system::notation::{self, FlowMap, MAX_COUNT, duration};
 use system::{Addition, CallSettings, Origin, Paths, Route, Slot, Sourced, System};
@@ -97,7 +97,7 @@ pub(super) fn add(
 
 /// Leaves the backups, as the last servers, that take over when all others are down.
 fn keep_usable_backups(lines: &mut Vec<Line<'_>>, scope: &Scope<'_>, system: &mut System) {
-    lines.sort_by_key(|line| line.server.is_backup);
+    lines.order_by_key(|line| line.server.is_backup);
     let active = lines.iter().filter(|line| !line.server.is_backup).count();
     let (usable, why) = if active > 0 && lines[0].checks().is_none() {
         let why = "without `check` no server is ever down, so this backup gets no requests";
@@ -115,7 +115,7 @@ fn keep_usable_backups(lines: &mut Vec<Line<'_>>, scope: &Scope<'_>, system: &mu
 
 /// A server has one address, however many replicas its name has: the other replicas get no requests.
 fn keep_reached_instances(lines: &[Line<'_>], service: &str, files: &Files, system: &mut System) {
-    let addresses = BTreeSet::from_iter(lines.iter().map(|line| line.address));
+    let addresses = SortedSet::from_iter(lines.iter().map(|line| line.address));
     let containers = addresses
         .iter()
         .filter_map(|address| files.containers_at(address));

@@ -5,7 +5,7 @@ use super::{DEFAULTS, Objects, Workload, keda, pods};
 use crate::document::Node;
 use crate::document::Notes;
 use crate::files::Files;
-use std::collections::BTreeMap;
+use sorted::SortedMap;
 use system::notation::{FlowMap, digits, guess, names, percent, units};
 use system::{Autoscaler, Backlog, Origin, Sourced, System, Zero};
 
@@ -62,7 +62,7 @@ pub(super) fn add_to<'a>(
     system: &mut System,
 ) -> Vec<Scaler<'a>> {
     let names = workloads.iter().map(|one| (one.namespace(), one.name()));
-    let places: BTreeMap<(&str, &str), usize> = names.zip(0..).collect();
+    let places: SortedMap<(&str, &str), usize> = names.zip(0..).collect();
     let mut unused = Vec::new();
     for object in objects.of(&["HorizontalPodAutoscaler", "ScaledObject"]) {
         let scaler = match &*object.kind {

@@ -7,8 +7,8 @@ use super::{Manifests, Workload};
 use crate::document::Node;
 use crate::files::Files;
 use crate::parts::{self, Mention, Source};
+use sorted::SortedMap;
 
-use std::collections::BTreeMap;
 use system::System;
 
 impl Manifests {
@@ -74,7 +74,7 @@ impl Manifests {
         objects: &Objects,
         files: &mut Files,
     ) {
-        let mut readers: BTreeMap<usize, (bool, &str)> = BTreeMap::new();
+        let mut readers: SortedMap<usize, (bool, &str)> = SortedMap::new();
         for workload in workloads {
             for container in containers(workload) {
                 let mounted = mounted(workload, container, objects).into_iter();

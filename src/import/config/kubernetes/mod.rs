@@ -20,7 +20,7 @@ pub(super) use objects::{Objects, ROUTES};
 
 use super::document::Node;
 use super::files::Files;
-use std::collections::BTreeMap;
+use sorted::SortedMap;
 use std::ops::Range;
 use system::System;
 use system::roles::Role;
@@ -36,7 +36,7 @@ pub(crate) struct Manifests {
     /// Those of namespaces that are not imported. Their pods only take room on nodes.
     pub(super) others: Vec<Node>,
     /// The files that values of ConfigMaps are read as, by namespace, name and key.
-    apart: BTreeMap<[String; 3], Range<usize>>,
+    apart: SortedMap<[String; 3], Range<usize>>,
 }
 
 impl Manifests {

@@ -6,14 +6,14 @@ use super::{Workload, labels};
 use crate::files::Files;
 use crate::parts::{self, Running};
 use crate::traced::{Identity, Traced, reported_name};
-use std::collections::{BTreeMap, BTreeSet};
+use sorted::{SortedMap, SortedSet};
 use system::System;
 use system::notation::names;
 use system::roles::Role;
 
 /// Gives each workload the names of the Services that select it.
 pub(super) fn select(workloads: &mut [Workload<'_>], objects: &Objects) {
-    let mut labelled: BTreeMap<(String, (String, String)), Vec<usize>> = BTreeMap::new();
+    let mut labelled: SortedMap<(String, (String, String)), Vec<usize>> = SortedMap::new();
     for (at, workload) in workloads.iter().enumerate() {
         for label in &workload.labels {
             let key = (workload.namespace().to_owned(), label.clone());
@@ -66,7 +66,7 @@ pub(super) fn name<'a>(
             parts::without_version(workload.name()),
         )
     };
-    let selected = BTreeSet::from_iter(
+    let selected = SortedSet::from_iter(
         workloads
             .iter()
             .filter(|workload| workload.hosts.len() > 1)
@@ -116,7 +116,7 @@ pub(super) fn name<'a>(
 
 /// Adds the namespace to names that several have.
 fn keep_namespaces_apart(workloads: &mut [Workload<'_>], system: &mut System) {
-    let mut namespaces: BTreeMap<String, BTreeSet<&str>> = BTreeMap::new();
+    let mut namespaces: SortedMap<String, SortedSet<&str>> = SortedMap::new();
     for workload in workloads.iter() {
         let own = namespaces.entry(workload.service.clone()).or_default();
         own.insert(workload.namespace());
@@ -140,7 +140,7 @@ fn keep_namespaces_apart(workloads: &mut [Workload<'_>], system: &mut System) {
 
 /// Records each host name with its namespace, and alone if no other namespace has it.
 fn add_hosts(workloads: &[Workload<'_>], files: &mut Files, system: &mut System) {
-    let mut short: BTreeMap<&str, Vec<&Workload<'_>>> = BTreeMap::new();
+    let mut short: SortedMap<&str, Vec<&Workload<'_>>> = SortedMap::new();
     for workload in workloads {
         let (service, namespace) = (&workload.service, workload.namespace());
         for host in &workload.hosts {
@@ -152,7 +152,7 @@ fn add_hosts(workloads: &[Workload<'_>], files: &mut Files, system: &mut System)
             }
         }
         let others = workload.hosts.iter().map(String::as_str);
-        let others: BTreeSet<&str> = others.filter(|name| name != service).collect();
+        let others: SortedSet<&str> = others.filter(|name| name != service).collect();
         let text = format!("the same service, called {service} in the model");
         system.note_list(&Vec::from_iter(others), text);
     }

@@ -4,7 +4,7 @@ use super::workload::runs_once;
 use super::{Objects, WORKLOADS, Workload, pods};
 use crate::document::Node;
 use crate::memory;
-use std::collections::BTreeSet;
+use sorted::SortedSet;
 use system::machines::{Kind, Room};
 use system::notation::units;
 use system::{Sourced, System};
@@ -56,7 +56,7 @@ pub(super) fn reserve(objects: &Objects, workloads: &[Workload<'_>], system: &mu
     let mut nodes = Vec::from_iter(system.machines.iter_mut().filter(|node| node.is_node()));
     let count = nodes.len() as f64;
     let imported = workloads.iter().map(|one| (one.namespace(), one.name()));
-    let imported = BTreeSet::from_iter(imported);
+    let imported = SortedSet::from_iter(imported);
     let others = objects
         .of(&WORKLOADS)
         .filter(|object| count > 0.0 && !runs_once(object));
@@ -79,7 +79,7 @@ pub(super) fn reserve(objects: &Objects, workloads: &[Workload<'_>], system: &mu
             node.reserved.add(1.0, room(pod));
         }
     }
-    let counted = BTreeSet::from_iter(placed.iter().map(|pod| (pod.namespace(), pod.name())));
+    let counted = SortedSet::from_iter(placed.iter().map(|pod| (pod.namespace(), pod.name())));
     let mut each = Room::default();
     for other in &unplaced {
         let object = other.object;

@@ -7,7 +7,7 @@ use crate::document::Node;
 use crate::document::Notes;
 use crate::document::unread::{self, harmless, note_unread};
 use crate::files::addresses;
-use std::collections::BTreeMap;
+use sorted::SortedMap;
 use system::notation::Words;
 use system::roles::is_monitoring;
 use system::{System, Weight};
@@ -18,7 +18,7 @@ const RULES: Words = Words("Ingress VirtualService DestinationRule ServiceEntry 
 impl Objects {
     /// Notes the objects and the keys that no reader took, once all have read them.
     pub(crate) fn note_left_out(&self, system: &mut System) {
-        let mut others: BTreeMap<&str, usize> = BTreeMap::new();
+        let mut others: SortedMap<&str, usize> = SortedMap::new();
         for object in &self.all {
             let harmless = match &*object.kind {
                 "HorizontalPodAutoscaler" | "ScaledObject" => harmless::AUTOSCALERS,

@@ -3,7 +3,7 @@
 use crate::document::Notes;
 use crate::document::{Node, unread};
 use crate::files::Files;
-use std::collections::{BTreeMap, BTreeSet};
+use sorted::{SortedMap, SortedSet};
 use system::{System, Weight};
 
 /// The kinds of route in Gateway API.
@@ -20,12 +20,12 @@ pub(super) struct Object {
 pub(crate) struct Objects {
     pub(super) all: Vec<Object>,
     /// By namespace, kind and name.
-    places: BTreeMap<[String; 3], usize>,
+    places: SortedMap<[String; 3], usize>,
 }
 
 impl Objects {
     pub(super) fn new(nodes: Vec<Node>, files: &Files, system: &mut System) -> Self {
-        let named: BTreeSet<&str> = nodes.iter().filter_map(namespace).collect();
+        let named: SortedSet<&str> = nodes.iter().filter_map(namespace).collect();
         // An object without a namespace goes where `kubectl apply --namespace` puts it.
         let usual = match (&*files.namespaces, named.first()) {
             ([only], _) => only.clone(),
@@ -33,7 +33,7 @@ impl Objects {
             (_, Some(_)) => "default".into(),
             (_, None) => String::new(),
         };
-        let (mut all, mut places) = (Vec::new(), BTreeMap::new());
+        let (mut all, mut places) = (Vec::new(), SortedMap::new());
         for node in nodes {
             let object = Object {
                 namespace: namespace(&node).unwrap_or(&usual).to_owned(),

@@ -7,7 +7,7 @@ use crate::document::Node;
 use crate::document::Notes;
 use crate::files::sockets::Mounts;
 use crate::files::{Container, Files, Network, Program, Version};
-use std::collections::BTreeMap;
+use sorted::SortedMap;
 use system::checks::CheckKind;
 use system::notation::Words;
 use system::roles::add_role;
@@ -26,7 +26,7 @@ pub(super) fn add(
     system: &mut System,
 ) {
     let mut services: Vec<Vec<&Workload<'_>>> = Vec::new();
-    let mut places = BTreeMap::new();
+    let mut places = SortedMap::new();
     for workload in workloads {
         let place = *places.entry(&workload.service).or_insert(services.len());
         match services.get_mut(place) {

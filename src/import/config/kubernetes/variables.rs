@@ -5,6 +5,7 @@ use super::objects::{Object, Objects};
 use super::pods::pod;
 use crate::document::variables::MAX_LENGTH;
 use crate::document::{Node, Value};
+use sorted::SortedSet;
 use system::notation::units;
 
 /// Name, value and place.
@@ -48,7 +49,7 @@ impl Objects {
             let key = variable.get("name").str();
             variables.extend(value.map(|value| (key.to_owned(), value, variable)));
         }
-        let mut seen = std::collections::BTreeSet::new();
+        let mut seen = SortedSet::new();
         variables.reverse();
         variables.retain(|(key, _, _)| seen.insert(key.clone()));
         variables.reverse();

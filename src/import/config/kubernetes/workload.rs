@@ -6,7 +6,7 @@ use super::objects::{Object, Objects};
 use super::pods::pod;
 use crate::document::Node;
 use crate::files::Files;
-use std::collections::BTreeSet;
+use sorted::SortedSet;
 use system::System;
 use system::roles::Role;
 
@@ -45,7 +45,7 @@ pub(super) struct Workload<'a> {
 impl<'a> Workload<'a> {
     /// Those among these objects, without the ones that others have made, and without the cluster's own.
     pub(super) fn all(objects: &'a Objects, files: &Files, system: &mut System) -> Vec<Self> {
-        let (mut workloads, mut replaced) = (Vec::new(), BTreeSet::new());
+        let (mut workloads, mut replaced) = (Vec::new(), SortedSet::new());
         for object in objects.of(&WORKLOADS) {
             let node = &object.node;
             if is_left_out(object, objects, files, system) {

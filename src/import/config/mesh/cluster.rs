@@ -7,7 +7,7 @@ use crate::envoy::policy::Protocol;
 use crate::files::Files;
 use crate::kubernetes::{self, Objects};
 use crate::proxies::routes::Labels;
-use std::collections::{BTreeMap, BTreeSet};
+use sorted::{SortedMap, SortedSet};
 use system::System;
 use system::notation::names;
 
@@ -18,13 +18,13 @@ pub(crate) struct Cluster<'a> {
     /// Whether other files describe the services, so that any other name is none.
     has_services: bool,
     /// By the name in the model: its Services, the first of which stands for all.
-    services: BTreeMap<&'a str, Vec<&'a Node>>,
+    services: SortedMap<&'a str, Vec<&'a Node>>,
     /// By the name in the model: the mesh that it is in, if its manifests say.
-    memberships: BTreeMap<&'a str, Membership>,
+    memberships: SortedMap<&'a str, Membership>,
     /// The services that have a waypoint of Istio's ambient mode.
-    waypoints: BTreeSet<&'a str>,
+    waypoints: SortedSet<&'a str>,
     /// By the name in the model: the services that call it, by traces or by their configuration.
-    callers: BTreeMap<String, Vec<String>>,
+    callers: SortedMap<String, Vec<String>>,
 }
 
 /// The namespace of an object, if its file says it.
@@ -39,8 +39,8 @@ impl<'a> Cluster<'a> {
         files: &'a Files,
         system: &System,
     ) -> Self {
-        let (mut services, mut memberships) = (BTreeMap::<_, Vec<_>>::new(), BTreeMap::new());
-        let mut waypoints = BTreeSet::new();
+        let (mut services, mut memberships) = (SortedMap::<_, Vec<_>>::new(), SortedMap::new());
+        let mut waypoints = SortedSet::new();
         let spaces: Vec<&Node> = objects.nodes(&["Namespace"]).collect();
         for (kind, object) in objects.with_kinds() {
             let name = object.at("metadata.name").str();
@@ -59,7 +59,7 @@ impl<'a> Cluster<'a> {
                 memberships.extend(membership.map(|mesh| (service, mesh)));
             }
         }
-        let mut callers = BTreeMap::<_, Vec<_>>::new();
+        let mut callers = SortedMap::<_, Vec<_>>::new();
         for from in &system.services {
             for to in from.all_callees() {
                 callers.entry(to).or_default().push(from.name.clone());

@@ -19,7 +19,7 @@ use crate::document::Notes;
 use cluster::{Cluster, namespace};
 use istio::Istio;
 use membership::Membership;
-use std::collections::{BTreeMap, BTreeSet};
+use sorted::{Order, SortedMap, SortedSet};
 use system::System;
 
 /// The caller in the settings of workloads.
@@ -33,7 +33,7 @@ pub(super) struct Routes<'a> {
     /// Those of gateways, in the order in which they are tried.
     pub(super) outside: Vec<Route<'a>>,
     /// Those of sidecars, by the service that is called.
-    pub(super) inside: BTreeMap<String, Vec<Route<'a>>>,
+    pub(super) inside: SortedMap<String, Vec<Route<'a>>>,
 }
 
 /// Whether an object has settings for the routes of other namespaces than its own.
@@ -55,7 +55,7 @@ pub(super) fn add(objects: &Objects, files: &mut Files, system: &mut System) {
     let mut routes = Routes::default();
     // Of two rules for one host, that with a fault is more likely to be an experiment.
     let mut rules = Vec::from_iter(cluster.of_kind("VirtualService"));
-    rules.sort_by_key(|rule| !rule.find_all("fault").is_empty());
+    rules.order_by_key(|rule| !rule.find_all("fault").is_empty());
     for rule in rules {
         istio.virtual_service(rule, &mut routes, system);
     }
@@ -65,7 +65,7 @@ pub(super) fn add(objects: &Objects, files: &mut Files, system: &mut System) {
     linkerd::add(&cluster, system);
     enter(&routes.outside, &cluster, system);
     let entries = routes.outside.iter().flat_map(|route| &route.targets);
-    let entries = BTreeSet::from_iter(entries.map(|target| &target.service));
+    let entries = SortedSet::from_iter(entries.map(|target| &target.service));
     for (host, own) in &routes.inside {
         let mut callers = cluster.callers(host).to_vec();
         if callers.is_empty() && !entries.contains(host) {

@@ -17,6 +17,7 @@ use super::files::{Files, Proxy};
 use super::proxies::directives::{Directive, Scope};
 use pass::Pass;
 use processes::Processes;
+use sorted::Order;
 use system::notation::{MAX_COUNT, Words};
 use system::{Origin, Paths, Sourced, System};
 
@@ -147,7 +148,7 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
         }
     }
     // An exact path wins, then a prefix with `^~`, then the first pattern, then the longest prefix.
-    routes.sort_by_key(|(route, pass)| match &route.paths {
+    routes.order_by_key(|(route, pass)| match &route.paths {
         Paths::Exact(_) => (0, 0),
         Paths::Pattern(_) => (2, 0),
         Paths::Prefix(prefix) => {

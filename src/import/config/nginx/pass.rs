@@ -7,6 +7,7 @@ use crate::document::Sites;
 use crate::files::{Files, authority, is_loopback, is_socket};
 use crate::parts::Backend;
 use crate::proxies::directives::{Directive, Scope, unread};
+use sorted::Order;
 use system::notation::{FlowMap, duration, guess, names, outcome_list};
 use system::{Addition, CallSettings, Origin, Paths, Route, Slot, Sourced, System};
 
@@ -154,7 +155,7 @@ impl<'a> Pass<'a> {
         let mut variables = self.scope.0.clone();
         variables.retain(|one| one.word(0) == "set" && one.word(1).starts_with('$'));
         // `$app_port` before `$app`.
-        variables.sort_by_key(|one| std::cmp::Reverse(one.word(1).len()));
+        variables.order_by_key(|one| std::cmp::Reverse(one.word(1).len()));
         for variable in variables {
             if address.contains(variable.word(1)) {
                 variable.take();

@@ -8,6 +8,7 @@ use crate::files::Files;
 use crate::parts::Backend;
 use crate::proxies::directives::{Directive, unread, valid};
 use crate::proxies::group::{self, Group, Method, PLAIN, Server};
+use sorted::Order;
 use system::notation::{FlowMap, MAX_COUNT, units};
 use system::{Addition, Sourced, System};
 
@@ -48,7 +49,7 @@ impl<'a> Upstream<'a> {
                 ]);
             }
         }
-        lines.sort_by_key(|(_, (server, _))| server.is_backup);
+        lines.order_by_key(|(_, (server, _))| server.is_backup);
         let names: Vec<&str> = lines.iter().map(|(one, _)| one.word(1)).collect();
         let node = lines.first().map_or(block.header.node, |(one, _)| one.node);
         let backend = Backend {

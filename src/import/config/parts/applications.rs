@@ -4,7 +4,7 @@
 use super::descriptions::leave_out;
 use super::likeness::{Likeness, likeness, most_like, only};
 use crate::files::{Files, project_name};
-use std::collections::BTreeSet;
+use sorted::SortedSet;
 use system::notation::names;
 use system::roles::{self, Role};
 use system::{Service, System};
@@ -134,11 +134,11 @@ pub(crate) fn place_applications(
     all: Vec<Application>,
     files: &mut Files,
     system: &mut System,
-) -> BTreeSet<usize> {
+) -> SortedSet<usize> {
     let is_alone = all.len() == 1 && system.services.is_empty();
     let has_programs = all.iter().any(|one| one.is_program);
     let (projects, others): (Vec<_>, Vec<_>) = all.into_iter().partition(|one| one.is_project);
-    let mut left_out = BTreeSet::new();
+    let mut left_out = SortedSet::new();
     // The files of a configuration server are for the projects, so those come first.
     for mut open in [projects, others].into_iter().filter(|_| !is_alone) {
         let taken = assign_known(&mut open, files, system);
@@ -197,7 +197,7 @@ pub(crate) fn place_applications(
                 why,
                 system,
             );
-            left_out.extend(&one.files);
+            left_out.extend(one.files.iter().copied());
         }
     }
     left_out
@@ -208,8 +208,8 @@ fn assign_known(
     open: &mut Vec<Application>,
     files: &mut Files,
     system: &mut System,
-) -> BTreeSet<String> {
-    let mut taken = BTreeSet::new();
+) -> SortedSet<String> {
+    let mut taken = SortedSet::new();
     for sign in SIGNS {
         let found = Vec::from_iter(open.iter().map(|one| {
             let is_free = |name: &&str| {

@@ -7,7 +7,7 @@ use crate::document::Node;
 use crate::document::Notes;
 use crate::files::addresses::is_local;
 use crate::files::{Files, is_loopback, is_socket};
-use std::collections::BTreeSet;
+use sorted::SortedSet;
 use system::machines::Placement;
 use system::notation::names;
 use system::roles::Role;
@@ -35,7 +35,7 @@ impl Backend<'_> {
         let known = self.addresses.iter().filter_map(|address| {
             behind_socket(address).or_else(|| files.service(address).map(str::to_owned))
         });
-        for other in BTreeSet::from_iter(known.filter(|other| *other != service)) {
+        for other in SortedSet::from_iter(known.filter(|other| *other != service)) {
             let text = format!(
                 "this group also has servers of {other}: in the model, all its requests go to {service}"
             );
@@ -99,7 +99,7 @@ impl Backend<'_> {
     }
 
     /// The services in the network of the proxy's container, if all of its addresses stay there.
-    fn neighbours<'a>(&self, files: &'a Files) -> Option<BTreeSet<&'a str>> {
+    fn neighbours<'a>(&self, files: &'a Files) -> Option<SortedSet<&'a str>> {
         let is_loopback = self.addresses.iter().all(|address| is_loopback(address));
         (files.beside(self.proxy)).filter(|_| is_loopback && !self.addresses.is_empty())
     }

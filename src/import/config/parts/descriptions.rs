@@ -2,8 +2,8 @@
 
 use super::likeness::{Likeness, likeness, without_version};
 use crate::files::folder;
+use sorted::{Order, SortedMap, SortedSet};
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet};
 use system::notation::units::letters;
 use system::notation::{Words, names};
 use system::roles::{self, Role};
@@ -103,7 +103,7 @@ fn is_called_after(name: &str, program: &str) -> bool {
     }
 }
 
-fn applications<'a>(all: &[&'a Description]) -> BTreeSet<&'a str> {
+fn applications<'a>(all: &[&'a Description]) -> SortedSet<&'a str> {
     all.iter().flat_map(|one| one.applications()).collect()
 }
 
@@ -129,7 +129,7 @@ fn rank(all: &[&Description]) -> impl Ord + use<> {
 }
 
 /// Whether at least half of the applications are known. Stock software counts only where there is no application.
-fn repeats(all: &[&Description], known: &BTreeSet<String>, across_folders: bool) -> bool {
+fn repeats(all: &[&Description], known: &SortedSet<String>, across_folders: bool) -> bool {
     let (own, stock): (Vec<_>, Vec<_>) = all
         .iter()
         .flat_map(|one| one.marks(across_folders))
@@ -143,7 +143,7 @@ fn repeats(all: &[&Description], known: &BTreeSet<String>, across_folders: bool)
 
 /// The descriptions of one platform that complement each other. The manifests of a folder are applied together.
 fn complementary(all: &[Description], platform: Platform) -> Vec<&Description> {
-    let mut groups: BTreeMap<&str, Vec<&Description>> = BTreeMap::new();
+    let mut groups: SortedMap<&str, Vec<&Description>> = SortedMap::new();
     for one in all.iter().filter(|one| one.platform == platform) {
         let key = if platform == Platform::Compose {
             &one.file
@@ -153,11 +153,11 @@ fn complementary(all: &[Description], platform: Platform) -> Vec<&Description> {
         groups.entry(key).or_default().push(one);
     }
     let mut groups = Vec::from_iter(groups.into_values());
-    groups.sort_by_cached_key(|group| rank(group));
-    let (mut chosen, mut known) = (Vec::new(), BTreeSet::new());
+    groups.order_by_cached_key(|group| rank(group));
+    let (mut chosen, mut known) = (Vec::new(), SortedSet::new());
     for mut group in groups {
         let is_alternative = repeats(&group, &known, true);
-        group.sort_by_cached_key(|one| rank(&[one]));
+        group.order_by_cached_key(|one| rank(&[one]));
         for one in group {
             let redefines = one.containers.is_empty()
                 && one.objects.iter().any(|object| known.contains(object));
@@ -172,7 +172,7 @@ fn complementary(all: &[Description], platform: Platform) -> Vec<&Description> {
 }
 
 /// Returns the files that describe the same system once more, and asks whether the others are the right ones.
-pub(crate) fn alternatives(all: &[Description], system: &mut System) -> BTreeSet<String> {
+pub(crate) fn alternatives(all: &[Description], system: &mut System) -> SortedSet<String> {
     let [mut chosen, mut others] =
         [Platform::Kubernetes, Platform::Compose].map(|platform| complementary(all, platform));
     let [in_manifests, in_compose] = [&chosen, &others].map(|all| applications(all));
@@ -190,12 +190,12 @@ pub(crate) fn alternatives(all: &[Description], system: &mut System) -> BTreeSet
     } else if (in_manifests.len() as f64) < MIN_SHARE_IN_MANIFESTS * in_compose.len() as f64 {
         chosen = others;
     }
-    let used = BTreeSet::from_iter(chosen.iter().map(|one| &one.file));
+    let used = SortedSet::from_iter(chosen.iter().map(|one| &one.file));
     let unused = all
         .iter()
         .map(|one| &one.file)
         .filter(|file| !used.contains(file));
-    let unused = BTreeSet::from_iter(unused.cloned());
+    let unused = SortedSet::from_iter(unused.cloned());
     if let Some(first) = chosen.first().filter(|_| !unused.is_empty()) {
         leave_out(&unused, "other files describe the same system", system);
         let how = format!(

@@ -1,7 +1,7 @@
 //! Finds a service that goes by another name: `Basket.API`, `basketservice` and `shop-basket` are one.
 
 use crate::files::Files;
-use std::collections::BTreeSet;
+use sorted::SortedSet;
 use system::notation::Words;
 use system::notation::units::letters;
 use system::{Service, System, telling_words};
@@ -50,10 +50,9 @@ pub(crate) fn without_version(name: &str) -> &str {
 
 /// The service that all of these are, if there is exactly one.
 pub(super) fn only<'a>(services: impl Iterator<Item = &'a str>) -> Option<String> {
-    let mut all = BTreeSet::from_iter(services);
-    all.pop_first()
-        .filter(|_| all.is_empty())
-        .map(str::to_owned)
+    let all = SortedSet::from_iter(services);
+    let first = all.first()?;
+    (all.len() == 1).then(|| (*first).to_owned())
 }
 
 /// The service that is more like a name than any other, of those that take requests.

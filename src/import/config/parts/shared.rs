@@ -5,7 +5,7 @@ use super::likeness::likeness;
 use crate::document::Node;
 use crate::files::Files;
 use crate::files::addresses::{addresses, names_address};
-use std::collections::{BTreeMap, BTreeSet};
+use sorted::{SortedMap, SortedSet};
 use system::{Service, System, roles};
 
 /// Reports the variables of all containers: each has its service, its name, its value and its place.
@@ -14,13 +14,13 @@ pub(crate) fn report_variables(
     files: &Files,
     system: &mut System,
 ) {
-    type Services<'a> = BTreeSet<&'a str>;
-    let mut holders: BTreeMap<(&str, &str), Services<'_>> = BTreeMap::new();
+    type Services<'a> = SortedSet<&'a str>;
+    let mut holders: SortedMap<(&str, &str), Services<'_>> = SortedMap::new();
     for (service, (key, value, _)) in all {
         holders.entry((key, value)).or_default().insert(service);
     }
     // By the services that share them: the variables with an address, and its service.
-    let mut lists: BTreeMap<&Services<'_>, Vec<(_, &Service)>> = BTreeMap::new();
+    let mut lists: SortedMap<&Services<'_>, Vec<(_, &Service)>> = SortedMap::new();
     for (variable @ (key, value), holders) in holders.iter().filter(|(_, all)| all.len() > 1) {
         let mut hosts = addresses(value)
             .into_iter()
@@ -32,7 +32,7 @@ pub(crate) fn report_variables(
             .extend(target.map(|target| (*variable, target)));
     }
     // By variable: the only services that are likely to use it.
-    let mut users: BTreeMap<(&str, &str), Services<'_>> = BTreeMap::new();
+    let mut users: SortedMap<(&str, &str), Services<'_>> = SortedMap::new();
     for (holders, list) in lists {
         let (applications, mut stores): (Vec<_>, Vec<_>) = list
             .into_iter()

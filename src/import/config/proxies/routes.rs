@@ -2,7 +2,7 @@
 
 use crate::document::Node;
 use crate::document::Notes;
-use std::collections::BTreeMap;
+use sorted::{Order, SortedMap};
 use system::{CallSettings, Paths, Route as PathRoute, Slot, Sourced, System};
 
 pub(crate) const UNREACHABLE: &str =
@@ -115,7 +115,7 @@ impl<'a> Route<'a> {
 
 /// The services to which routes lead, each with its routes in their order.
 pub(crate) fn by_service<'a, 'b>(routes: &'a [Route<'b>]) -> Vec<(&'a str, Vec<&'a Route<'b>>)> {
-    let (mut services, mut places) = (Vec::new(), BTreeMap::new());
+    let (mut services, mut places) = (Vec::new(), SortedMap::new());
     for route in routes {
         for target in &route.targets {
             let place = *places.entry(&target.service).or_insert(services.len());
@@ -181,5 +181,5 @@ pub(crate) fn sort(routes: &mut [Route<'_>]) {
         Paths::Pattern(_) => 1,
         Paths::Prefix(prefix) => usize::MAX - prefix.len(),
     };
-    routes.sort_by_key(|route| route.paths.iter().map(rank).max());
+    routes.order_by_key(|route| route.paths.iter().map(rank).max());
 }

@@ -7,6 +7,7 @@ pub(super) use outcomes::{Outcomes, Thrown};
 
 use super::document::Node;
 use crate::document::Notes;
+use sorted::Order;
 use system::notation::guess::one_of;
 use system::notation::{self, FlowMap, units};
 use system::{CallSettings, Origin, Slot, System};
@@ -65,7 +66,7 @@ impl<'a> Modules<'a> {
             .map(|(name, _)| &**name)
             .filter(|name| *name != "default")
             .collect();
-        names.sort_unstable();
+        names.order();
         names.dedup();
         names
     }
@@ -132,7 +133,7 @@ impl<'a> Modules<'a> {
             layers.extend(text.map(|text| (order, slot, text, origin)));
         }
         // The lower order is outside.
-        layers.sort_by(|one, other| one.0.total_cmp(&other.0));
+        layers.order_by(|one, other| one.0.total_cmp(&other.0));
         let retry = layers.iter().position(|(_, slot, ..)| *slot == Slot::Retry);
         for (at, (_, slot, text, origin)) in layers.into_iter().enumerate() {
             let is_outside = retry.is_some_and(|retry| at < retry);

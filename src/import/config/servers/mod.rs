@@ -21,20 +21,20 @@ pub(super) use texts::parse;
 use super::document::{Node, unread};
 use super::files::{Caller, Files, Program, application};
 use settings::Settings;
-use std::collections::{BTreeMap, BTreeSet};
+use sorted::{SortedMap, SortedSet};
 use system::System;
 use system::notation::Words;
 
 /// The image of each service.
-type Images<'a> = BTreeMap<&'a str, &'a str>;
+type Images<'a> = SortedMap<&'a str, &'a str>;
 
 /// Fills the runtime of each service, and adds the timeouts and retries that its variables state.
 pub(super) fn add(callers: &[Caller], files: &Files, system: &mut System) {
     // Of several versions of a service, the first counts.
-    let mut seen = BTreeSet::new();
+    let mut seen = SortedSet::new();
     let programs = files.programs.iter();
     let programs = Vec::from_iter(programs.filter(|program| seen.insert(&program.service)));
-    let mut owned: BTreeMap<String, Vec<&Caller>> = BTreeMap::new();
+    let mut owned: SortedMap<String, Vec<&Caller>> = SortedMap::new();
     for caller in callers {
         for owner in owners(caller, callers, &programs, files, system) {
             owned.entry(owner).or_default().push(caller);
@@ -43,7 +43,7 @@ pub(super) fn add(callers: &[Caller], files: &Files, system: &mut System) {
     let images = programs
         .iter()
         .map(|program| (&*program.service, &*program.image));
-    let images = BTreeMap::from_iter(images);
+    let images = SortedMap::from_iter(images);
     for program in programs {
         let own = owned.remove(&program.service).unwrap_or_default();
         add_program(program, own, files, &images, system);

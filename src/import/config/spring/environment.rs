@@ -7,7 +7,7 @@ use crate::document::{Node, Value};
 use crate::files::application::{self, name};
 use crate::files::{Caller, Files, file_name};
 use crate::servers::Overrides;
-use std::collections::BTreeMap;
+use sorted::{Order, SortedMap};
 use system::System;
 use system::notation::Words;
 use system::notation::units::{flag, letters};
@@ -63,7 +63,7 @@ impl Files {
             system.note_at(&one.document, text);
         }
         // By port: the application that listens there, unless several do.
-        let mut ports: BTreeMap<String, Option<String>> = BTreeMap::new();
+        let mut ports: SortedMap<String, Option<String>> = SortedMap::new();
         for (service, group) in groups {
             let Caller { file, format, .. } = *group[0];
             let beside = shared
@@ -109,7 +109,7 @@ impl Files {
         overrides: &Overrides,
         system: &mut System,
     ) -> Option<Node> {
-        documents.sort_by_key(|document| profiles(document).is_some());
+        documents.order_by_key(|document| profiles(document).is_some());
         let plain = documents
             .iter()
             .filter(|document| profiles(document).is_none());
@@ -144,7 +144,7 @@ impl Files {
             active.iter().any(|known| known == profile) || !is_known && !is_of_developers
         };
         // The profile that is named last counts most.
-        documents.sort_by_key(|document| {
+        documents.order_by_key(|document| {
             let named = profiles(document).map(|text| names(&text))?;
             Some(active.iter().rposition(|profile| named.contains(profile)))
         });
@@ -251,7 +251,7 @@ fn holds(expression: &str, is_on: &dyn Fn(&str) -> bool) -> bool {
 /// Puts in the values that a container overrides, and replaces placeholders.
 fn resolve(document: &mut Node, overrides: &Overrides, files: &Files) {
     const FRAMEWORK: [&str; 4] = ["spring", "server", "resilience4j", "feign"];
-    let mut values: BTreeMap<String, String> = BTreeMap::new();
+    let mut values: SortedMap<String, String> = SortedMap::new();
     overrides.apply(document);
     document.visit_texts("", &mut |path, node| {
         values.insert(letters(path), node.peek().to_owned());

@@ -6,6 +6,7 @@ use crate::document::{Node, Value};
 use crate::files::authority;
 use crate::parts::Backend;
 use crate::resilience4j::{MILLIS, Outcomes, Thrown};
+use sorted::Order;
 use system::notation::{self, FlowMap, Words};
 use system::routes::prefix_of;
 use system::{CallSettings, Origin, Paths, Route, Slot, Sourced, System};
@@ -52,7 +53,7 @@ impl Application<'_> {
             .find(|place| place.get("routes").exists());
         let gateway = gateway.unwrap_or(root);
         let mut routes: Vec<&Node> = gateway.get("routes").items().iter().collect();
-        routes.sort_by_key(|route| route.get("order").number().unwrap_or(0.0) as i64);
+        routes.order_by_key(|route| route.get("order").number().unwrap_or(0.0) as i64);
         for route in routes {
             let uri = route.get("uri").str();
             let host = authority(uri).split(':').next().unwrap_or_default();

@@ -1,6 +1,7 @@
 //! Settings in properties files (`java.util.Properties`), or with dots in their keys, as a tree.
 
 use crate::document::{Node, Value};
+use sorted::Order;
 use system::notation::units::is_same_name;
 
 /// The most parts of a key; further dots are a part of the last one.
@@ -121,7 +122,7 @@ fn index_lists(node: &mut Node) {
             && !entries.is_empty()
             && entries.iter().all(|(key, _)| position(key).is_some())
         {
-            entries.sort_by_key(|(key, _)| position(key));
+            entries.order_by_key(|(key, _)| position(key));
             node.value = Value::List(entries.drain(..).map(|(_, item)| item).collect());
         }
     });

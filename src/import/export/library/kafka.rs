@@ -4,7 +4,7 @@ use super::LibraryChange;
 use crate::export::numbers::filled;
 use crate::export::values::{entries, text};
 use serde_json::Value as Json;
-use std::collections::BTreeMap;
+use sorted::SortedMap;
 use system::Note;
 use system::kafka::{KAFKA_KEYS, KafkaValue, PROTOCOL};
 
@@ -14,7 +14,7 @@ pub fn kafka_change(before: &Json, after: &Json) -> Option<LibraryChange> {
     let broker_assigns = after
         .get(PROTOCOL)
         .is_some_and(|protocol| protocol == "consumer");
-    let (mut lines, mut by_hand) = (BTreeMap::<_, String>::new(), Vec::new());
+    let (mut lines, mut by_hand) = (SortedMap::<_, String>::new(), Vec::new());
     for (path, value) in after
         .iter()
         .filter(|(path, value)| before.get(*path) != Some(value))
@@ -59,7 +59,7 @@ pub fn kafka_change(before: &Json, after: &Json) -> Option<LibraryChange> {
 }
 
 /// All values by their paths, with short forms written out.
-fn leaves(path: &str, json: &Json) -> BTreeMap<String, String> {
+fn leaves(path: &str, json: &Json) -> SortedMap<String, String> {
     if json.is_object() {
         let below = |(key, value)| leaves(format!("{path}.{key}").trim_start_matches('.'), value);
         return entries(json).into_iter().flat_map(below).collect();

@@ -3,7 +3,7 @@
 use super::keys::Library;
 use model::{CANCELS, parse_quantity};
 use serde_json::Value as Json;
-use std::collections::BTreeMap;
+use sorted::SortedMap;
 
 /// What a layer is to a library.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -27,7 +27,7 @@ pub(super) struct Layer {
     pub(super) kind: String,
     pub(super) part: Part,
     /// By their paths from `kind` on, such as `circuit_breaker.window.count`.
-    pub(super) values: BTreeMap<String, String>,
+    pub(super) values: SortedMap<String, String>,
 }
 
 pub(super) const ATTEMPTS: &str = "retry.attempts";
@@ -54,7 +54,7 @@ pub(super) fn layers_of(library: Library, policy: &Json, first_preset: &str) -> 
     for (kind, settings) in entries(policy) {
         preset = preset_of(kind, settings).unwrap_or(preset);
         if preset == library.preset() {
-            let mut values = BTreeMap::new();
+            let mut values = SortedMap::new();
             flatten(kind.clone(), settings, &mut values);
             let (kind, part) = (kind.clone(), Part::Other);
             layers.push(Layer { kind, part, values }.for_library(library));
@@ -75,7 +75,7 @@ pub(super) fn entries(policy: &Json) -> impl Iterator<Item = (&String, &Json)> {
     layers.filter_map(|layer| layer.as_object()?.iter().find(|(key, _)| *key != CANCELS))
 }
 
-fn flatten(path: String, value: &Json, values: &mut BTreeMap<String, String>) {
+fn flatten(path: String, value: &Json, values: &mut SortedMap<String, String>) {
     let text = match value {
         // Without a share, Envoy's budget is a fixed number of retries.
         Json::Object(_)

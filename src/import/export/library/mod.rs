@@ -16,7 +16,7 @@ use super::numbers::filled;
 use keys::{Library, Place};
 use layers::{ATTEMPTS, Layer, Part, entries, layers_of, number, preset_of};
 use serde_json::Value as Json;
-use std::collections::BTreeMap;
+use sorted::SortedMap;
 use system::Note;
 
 /// What changes in the configuration of one library.
@@ -88,7 +88,7 @@ impl Edits {
 
     /// A key of a layer that is a map, such as `backoff`, is written as a whole if anything in it changes.
     fn change(&mut self, old: Option<&Layer>, new: &Layer) {
-        let none = BTreeMap::new();
+        let none = SortedMap::new();
         let old_values = old.map_or(&none, |old| &old.values);
         let is_changed = |path: &&String| match (old_values.get(*path), new.values.get(*path)) {
             (Some(old), Some(new)) => {
@@ -214,7 +214,7 @@ impl Edits {
 
     fn yaml(&self, services: &[&str]) -> String {
         // The title of a place is the first of the keys, so that they are sorted into a tree.
-        let mut values = BTreeMap::new();
+        let mut values = SortedMap::new();
         for service in services {
             for (place, text) in &self.keys {
                 let (path, value) = text.split_once(": ").unwrap_or_default();

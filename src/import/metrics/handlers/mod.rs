@@ -13,7 +13,7 @@ use super::order::{self, Timed};
 use super::silent;
 use super::timeline::{Timeline, merged};
 use super::traffic::Traffic;
-use std::collections::BTreeMap;
+use sorted::SortedMap;
 use system::machines::Kind;
 use system::notation::Distribution;
 use system::{Endpoint, GapKind, Need, Origin, Pool, Queue, Sourced, Step, System};
@@ -135,7 +135,7 @@ impl Evidence<'_> {
 
     /// By caller and callee: the nanoseconds that the caller waits longer than the callee takes. On one host, that is the
     /// work of both, which their CPU usage has.
-    fn gaps(&self, system: &System) -> BTreeMap<(&str, &str), f64> {
+    fn gaps(&self, system: &System) -> SortedMap<(&str, &str), f64> {
         let periods = merged(&self.timeline.calm);
         let host = |name: &str| {
             let placement = &system
@@ -147,7 +147,7 @@ impl Evidence<'_> {
                 .iter()
                 .position(|machine| machine.kind == Kind::Host && placement.is_on(&machine.name))
         };
-        let mut gaps = BTreeMap::new();
+        let mut gaps = SortedMap::new();
         for (pair @ (from, to), routes) in &self.traffic.sent {
             let mean = |times: Vec<(f64, f64)>| {
                 times.iter().map(|(count, mean)| count * mean).sum::<f64>()
@@ -191,7 +191,7 @@ impl Evidence<'_> {
         gaps
     }
 
-    fn handler(&self, at: usize, gaps: &BTreeMap<(&str, &str), f64>, system: &System) -> Handler {
+    fn handler(&self, at: usize, gaps: &SortedMap<(&str, &str), f64>, system: &System) -> Handler {
         let (all, calls) = (&self.operations.all, &self.calls.of[at]);
         let (operation, calls) = (&all[at], || {
             calls.iter().filter(|call| !all[call.to].is_job())

@@ -1,6 +1,7 @@
 //! Fits a simple distribution to measured durations.
 
 use super::numbers::duration;
+use sorted::Order;
 use std::fmt::{Display, Formatter, Result as Formatted};
 
 /// A distribution of the model language. Times are nanoseconds.
@@ -35,7 +36,7 @@ impl Distribution {
     /// The simplest distribution with the quantiles of the samples, which are sorted. It has their mean, on which
     /// utilization depends, and no tail far beyond the longest.
     pub fn fit(samples: &mut [u64]) -> Self {
-        samples.sort_unstable();
+        samples.order();
         let count = samples.len();
         let Some(longest) = samples
             .last()
@@ -97,7 +98,7 @@ impl Distribution {
     /// For a part of something that usually takes `whole`. Its shape does not matter if even its long times are short
     /// beside that.
     pub fn of_part(samples: &mut [u64], whole: u64) -> Self {
-        samples.sort_unstable();
+        samples.order();
         if samples.len() >= FEW && samples[samples.len() * 49 / 50] < whole / 10 {
             return Self::Constant(
                 samples.iter().map(|ns| *ns as f64).sum::<f64>() / samples.len() as f64,
@@ -279,7 +280,7 @@ pub fn bisect(range: (f64, f64), times: u32, is_below: &dyn Fn(f64) -> bool) -> 
 
 /// The value in the middle, or the higher one of two.
 pub fn median(mut values: Vec<f64>) -> Option<f64> {
-    values.sort_by(f64::total_cmp);
+    values.order_by(f64::total_cmp);
     values.get(values.len() / 2).copied()
 }
 

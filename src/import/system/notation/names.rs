@@ -2,14 +2,14 @@
 //! [`services`] or [`endpoint`], which leave out what may be a secret.
 
 use recordings::redact;
-use std::collections::BTreeMap;
+use sorted::SortedMap;
 
 const LONGEST: usize = 60;
 
 /// A name for each text: the text itself, without its domain or namespace if the names still differ.
-pub fn services<'a>(texts: &[&'a str]) -> BTreeMap<&'a str, String> {
-    let mut names: BTreeMap<&str, String> = BTreeMap::new();
-    let mut short: BTreeMap<String, usize> = BTreeMap::new();
+pub fn services<'a>(texts: &[&'a str]) -> SortedMap<&'a str, String> {
+    let mut names: SortedMap<&str, String> = SortedMap::new();
+    let mut short: SortedMap<String, usize> = SortedMap::new();
     for text in texts {
         if !names.contains_key(text) {
             *short.entry(without_domain(text)).or_default() += 1;
@@ -82,7 +82,7 @@ pub fn shown(text: &str) -> String {
 }
 
 /// Names in use, with the number of names derived from each.
-pub type UsedNames = BTreeMap<String, u32>;
+pub type UsedNames = SortedMap<String, u32>;
 
 /// The name, or if it is in use, the name with a number.
 pub fn unused(name: &str, taken: &mut UsedNames) -> String {

@@ -3,6 +3,7 @@
 use super::super::tree::Tree;
 use super::{Call, Endpoint, EndpointId, Requests, Target, queue_of};
 use recordings::spans::{CLOCK_ERROR_NS, Name, Names, Role, Span, SpanKind, store_in};
+use sorted::Order;
 
 /// So many calls are searched for the one that belongs to a span.
 const NEAR: usize = 64;
@@ -44,12 +45,12 @@ impl Requests {
         });
         let mut found = once_each(found);
         // Of calls that begin in the same tick of a coarse clock, the shorter one was first.
-        found.sort_by_key(|(call, _)| (call.start, call.end));
+        found.order_by_key(|(call, _)| (call.start, call.end));
         connects.sort_unstable_by_key(|span| span.end());
         for connect in connects.iter().filter(|connect| !connect.failed) {
             assign(connect, &mut found);
         }
-        found.sort_by_key(|(call, _)| (call.begin(), call.end));
+        found.order_by_key(|(call, _)| (call.begin(), call.end));
         self.calls.extend(found.into_iter().map(|(call, _)| call));
         connects.iter().any(|connect| connect.failed)
     }
@@ -244,7 +245,7 @@ fn once_each(found: Vec<Found<'_>>) -> Vec<Found<'_>> {
             .filter(|one| is(one))
             .map(|(call, _)| call.target)
             .collect();
-        queues.sort_unstable();
+        queues.order();
         queues
     };
     let (sent, created) = (queues(&is_sent), queues(&is_created));
@@ -302,6 +303,6 @@ fn other_ends(tree: &Tree<'_>, at: u32) -> Vec<u32> {
             }
         }
     }
-    found.sort_unstable();
+    found.order();
     found
 }

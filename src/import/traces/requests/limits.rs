@@ -5,7 +5,7 @@ use super::{Call, Request, Requests, Target};
 use recordings::occupancy::{AtLevel, MAX_HANDOVER_NS, Occupancy, Stay};
 use recordings::quantiles::median;
 use recordings::spans::{CLOCK_ERROR_NS, Name, Place, is_whole_tick};
-use std::collections::BTreeMap;
+use sorted::{Order, SortedMap};
 use system::CallLimit;
 
 /// With fewer requests that show a limit, it may be chance.
@@ -29,7 +29,7 @@ struct Use {
 }
 
 /// By caller and callee, and then by process.
-type Uses = BTreeMap<(Name, Name), BTreeMap<Place, Vec<Use>>>;
+type Uses = SortedMap<(Name, Name), SortedMap<Place, Vec<Use>>>;
 
 impl Requests {
     /// Gives calls their waits for a connection, where the number of statements at a time shows a limit.
@@ -62,13 +62,13 @@ impl Requests {
     }
 
     /// Behind a lock within their spans, calls end in order, each one usual time after the one before.
-    fn find_lock(&mut self, places: &BTreeMap<Place, Vec<Use>>) -> Option<CallLimit> {
+    fn find_lock(&mut self, places: &SortedMap<Place, Vec<Use>>) -> Option<CallLimit> {
         // By target: the time and the number of the calls that met no other.
-        let mut unhindered: BTreeMap<Target, (f64, f64)> = BTreeMap::new();
+        let mut unhindered: SortedMap<Target, (f64, f64)> = SortedMap::new();
         let mut waits = Vec::new();
         for uses in places.values() {
             let (mut uses, mut released) = (uses.clone(), 0);
-            uses.sort_by_key(|one| one.stay);
+            uses.order_by_key(|one| one.stay);
             for Use { call, stay, .. } in uses {
                 // A callee with spans shows by itself where its requests wait.
                 if self.calls[call].callee.is_some() || self.calls[call].connect.is_some() {
@@ -105,7 +105,11 @@ impl Requests {
     }
 
     /// With a pool, calls never exceed its size, and one request's call begins as soon as that of another ends.
-    fn find_pool(&mut self, caller: Name, places: &BTreeMap<Place, Vec<Use>>) -> Option<CallLimit> {
+    fn find_pool(
+        &mut self,
+        caller: Name,
+        places: &SortedMap<Place, Vec<Use>>,
+    ) -> Option<CallLimit> {
         let occupancies = Vec::from_iter(places.values().map(|uses| occupancy(uses)));
         let size = occupancies.iter().map(Occupancy::peak).max()?;
         let requests = places
@@ -155,7 +159,7 @@ impl Requests {
 
     /// The calls to some callees for which no wait is known. With `in_a_row`, those that follow each other count as one.
     fn uses(&self, callee_of: fn(&Self, &Call) -> Option<Name>, in_a_row: bool) -> Uses {
-        let (mut all, mut known) = (Uses::new(), BTreeMap::new());
+        let (mut all, mut known) = (Uses::new(), SortedMap::new());
         for (request, of) in self.all.iter().enumerate() {
             let service = self.service_of(of.endpoint);
             let (mut free, mut last_callee) = (of.start, None);
@@ -190,7 +194,7 @@ impl Requests {
 
     /// The most requests that one process of a service had at a time.
     fn peak_at(&self, service: Name) -> u32 {
-        let mut places: BTreeMap<Place, Vec<Stay>> = BTreeMap::new();
+        let mut places: SortedMap<Place, Vec<Stay>> = SortedMap::new();
         for request in &self.all {
             if self.service_of(request.endpoint) == service {
                 let stays = places.entry(request.place).or_default();
@@ -206,7 +210,7 @@ impl Requests {
     /// A call before which the pool was exhausted has waited for as long as it began later than usual.
     fn add_waits(
         &mut self,
-        places: &BTreeMap<Place, Vec<Use>>,
+        places: &SortedMap<Place, Vec<Use>>,
         occupancies: &[Occupancy],
         size: u32,
         set_asked: fn(&mut Call, u64),
@@ -222,12 +226,12 @@ impl Requests {
                 (*one, was_exhausted_last || was_exhausted_mostly)
             }));
         }
-        let mut own_times: BTreeMap<Target, Vec<u64>> = BTreeMap::new();
+        let mut own_times: SortedMap<Target, Vec<u64>> = SortedMap::new();
         for (one, _) in uses.iter().filter(|(_, has_waited)| !has_waited) {
             let times = own_times.entry(self.calls[one.call].target).or_default();
             times.push(one.stay.start - one.free);
         }
-        let usual: BTreeMap<Target, u64> = own_times
+        let usual: SortedMap<Target, u64> = own_times
             .into_iter()
             .map(|(target, times)| (target, median(times.into_iter())))
             .collect();

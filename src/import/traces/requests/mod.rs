@@ -11,7 +11,7 @@ use super::redelivery::Deliveries;
 use super::tree::Tree;
 use recordings::effects;
 use recordings::spans::{CLOCK_ERROR_NS, Name, Names, Place, Role, Span, SpanKind, Spans};
-use std::collections::{BTreeMap, BTreeSet};
+use sorted::{Order, SortedMap, SortedSet};
 use system::CallLimit;
 use system::data::EndpointKind;
 
@@ -126,19 +126,19 @@ impl Request {
 #[derive(Debug, Default)]
 pub(crate) struct Requests {
     pub(crate) endpoints: Vec<Endpoint>,
-    numbers: BTreeMap<Endpoint, EndpointId>,
+    numbers: SortedMap<Endpoint, EndpointId>,
     /// What the requests of each endpoint do to data.
-    pub(crate) effects: BTreeMap<EndpointId, Option<EndpointKind>>,
+    pub(crate) effects: SortedMap<EndpointId, Option<EndpointKind>>,
     /// The services that the attributes of their callers' spans show to be data stores.
-    pub(crate) stores: BTreeSet<Name>,
+    pub(crate) stores: SortedSet<Name>,
     pub(crate) all: Vec<Request>,
     calls: Vec<Call>,
     /// The endpoints that consume the messages of a queue.
-    pub(crate) consumers: BTreeMap<Name, Vec<EndpointId>>,
+    pub(crate) consumers: SortedMap<Name, Vec<EndpointId>>,
     /// The libraries that recorded requests and calls: the service, `Server` or `Client`, and the scope.
-    pub(crate) scopes: std::collections::BTreeSet<(Name, SpanKind, Name)>,
+    pub(crate) scopes: SortedSet<(Name, SpanKind, Name)>,
     /// Of calls that both sides recorded: the caller, the callee, and the host that was asked.
-    pub(crate) hosts: BTreeSet<[Name; 3]>,
+    pub(crate) hosts: SortedSet<[Name; 3]>,
     /// The number of traces.
     pub(crate) traces: u32,
     /// How many requests one with a weight of 1 stands for, if a sampler has said so.
@@ -146,29 +146,29 @@ pub(crate) struct Requests {
     /// The weight of the trace that is being added.
     weight: u32,
     /// By calling endpoint, name of the client's span and peer: the endpoints that such calls reached.
-    reached: BTreeMap<(EndpointId, Name, Name), Vec<EndpointId>>,
+    reached: SortedMap<(EndpointId, Name, Name), Vec<EndpointId>>,
     /// Requests whose caller is not in the file, and with which their traces begin.
     remote: Vec<u32>,
     pub(crate) left_out: LeftOut,
     /// Callers and callees whose traces were broken, and are joined by their times.
-    pub(crate) joined: BTreeSet<[Name; 2]>,
+    pub(crate) joined: SortedSet<[Name; 2]>,
     /// By caller and callee: what limits the calls of each process.
-    pub(crate) limits: BTreeMap<(Name, Name), CallLimit>,
+    pub(crate) limits: SortedMap<(Name, Name), CallLimit>,
     /// Callers and stores whose pool may as well be a limit of the store.
-    pub(crate) doubtful_pools: BTreeSet<(Name, Name)>,
+    pub(crate) doubtful_pools: SortedSet<(Name, Name)>,
     /// Messages that came from outside, by queue.
-    pub(crate) delivered: BTreeMap<Name, u64>,
+    pub(crate) delivered: SortedMap<Name, u64>,
     pub(super) deliveries: Deliveries,
     /// Whether requests count as failed because callers without a span had given up.
     pub(super) has_abandoned: bool,
     /// Messages that a consumer has fetched itself, by queue: their producer may be in another trace.
-    fetched: BTreeMap<Name, u64>,
+    fetched: SortedMap<Name, u64>,
     /// Services that only call others: second names, under which processes record their calls.
     pub(crate) clients: Vec<Name>,
     /// Inconsistencies of the spans.
     pub(crate) irregular: Irregularities,
     /// Parts of handlers that are called work in the background, each with its service.
-    pub(crate) background: BTreeSet<(Name, Name)>,
+    pub(crate) background: SortedSet<(Name, Name)>,
 }
 
 /// The name of handlers of which only the calls were recorded.
@@ -178,7 +178,7 @@ impl Requests {
     /// Groups spans into requests, trace by trace. Empties `spans`.
     pub(crate) fn from_spans(spans: &mut Spans) -> Self {
         shorten_names(spans);
-        spans.all.sort_unstable();
+        spans.all.order();
         // Spans that were exported twice occur twice.
         spans
             .all
@@ -329,7 +329,7 @@ impl Requests {
         let mut request_at = vec![None; tree.spans.len()];
         let has_root = (0..tree.spans.len() as u32).any(|at| tree.is_first(at));
         // Parts of handlers whose own spans are missing, by service.
-        let mut loose: BTreeMap<Name, Vec<u32>> = BTreeMap::new();
+        let mut loose: SortedMap<Name, Vec<u32>> = SortedMap::new();
         for at in 0..tree.spans.len() as u32 {
             let span = tree.span(at);
             self.irregular.add(tree, at);

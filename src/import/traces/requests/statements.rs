@@ -10,8 +10,9 @@ use recordings::contention::{Dependence, Piece, by_slowdown};
 use recordings::occupancy::{Occupancy, Stay};
 use recordings::quantiles::median;
 use recordings::spans::{Name, Place, Role};
+use sorted::{Order, SortedMap, SortedSet};
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
+use std::collections::BinaryHeap;
 
 /// The largest pool that is tried, and the uses of each process with which it is. These only bound the time.
 const MAX_POOL_SIZE: usize = 64;
@@ -37,21 +38,21 @@ struct Use {
 type Grant<'a> = (&'a Use, u64);
 
 /// The uses of each process, in the order in which they asked.
-type Uses = BTreeMap<Place, Vec<Use>>;
+type Uses = SortedMap<Place, Vec<Use>>;
 
 impl Requests {
     /// Gives statements their waits for a connection, and takes these out of their times.
     pub(super) fn find_pools_within_statements(&mut self) {
         for (pair, places) in self.uses_of_connections() {
             let all = places.values().flatten();
-            let mut times = BTreeMap::<Target, Vec<u64>>::new();
+            let mut times = SortedMap::<Target, Vec<u64>>::new();
             for one in all {
                 (times.entry(one.target).or_default()).push(one.answered - one.asked);
             }
             let usual = times
                 .into_iter()
                 .map(|(to, all)| (to, median(all.into_iter())));
-            let usual = BTreeMap::from_iter(usual);
+            let usual = SortedMap::from_iter(usual);
             let Some(size) = best_size(&places, &usual) else {
                 continue;
             };
@@ -69,11 +70,11 @@ impl Requests {
     }
 
     /// By service and store, unless it is known already where their calls wait.
-    fn uses_of_connections(&self) -> BTreeMap<(Name, Name), Uses> {
-        let (mut all, mut known) = (BTreeMap::<_, Uses>::new(), BTreeSet::new());
+    fn uses_of_connections(&self) -> SortedMap<(Name, Name), Uses> {
+        let (mut all, mut known) = (SortedMap::<_, Uses>::new(), SortedSet::new());
         for request in &self.all {
             // By store: the position of the transaction that is open.
-            let mut open = BTreeMap::new();
+            let mut open = SortedMap::new();
             for (at, call) in request.calls_at().zip(self.calls(request)) {
                 let Some(store) = self.store_of(call) else {
                     continue;
@@ -105,7 +106,7 @@ impl Requests {
         }
         all.retain(|pair, _| !known.contains(pair) && !self.limits.contains_key(pair));
         let lists = all.values_mut().flat_map(Uses::values_mut);
-        lists.for_each(|uses| uses.sort_unstable());
+        lists.for_each(|uses| uses.order());
         all
     }
 
@@ -122,7 +123,7 @@ impl Requests {
 /// When each use got its connection from a pool of this size; `None` if it was answered before one was free.
 ///
 /// Few pools are fair, so a free connection goes to the waiting statement whose end shows that it began first.
-fn replay(uses: &[Use], size: usize, usual: &BTreeMap<Target, u64>) -> Vec<Option<u64>> {
+fn replay(uses: &[Use], size: usize, usual: &SortedMap<Target, u64>) -> Vec<Option<u64>> {
     let mut got = vec![None; uses.len()];
     let (mut held, mut waiting) = (BinaryHeap::new(), BinaryHeap::new());
     let mut next = 0;
@@ -156,7 +157,7 @@ fn replay(uses: &[Use], size: usize, usual: &BTreeMap<Target, u64>) -> Vec<Optio
 }
 
 /// The size whose waits explain the times best, if any does. A pool of one is a lock, which has been sought already.
-fn best_size(places: &Uses, usual: &BTreeMap<Target, u64>) -> Option<usize> {
+fn best_size(places: &Uses, usual: &SortedMap<Target, u64>) -> Option<usize> {
     let places = places.values();
     let places = Vec::from_iter(places.map(|uses| &uses[..uses.len().min(MAX_REPLAYED_USES)]));
     let mut best: Option<(f64, usize, Vec<Grant<'_>>)> = None;
@@ -184,7 +185,7 @@ fn best_size(places: &Uses, usual: &BTreeMap<Target, u64>) -> Option<usize> {
 
 /// By how much statements took longer or shorter after a wait than without one, as a share of their time or of their wait.
 fn unexplained_share(grants: &[Grant<'_>]) -> f64 {
-    let mut prompt = BTreeMap::<Target, (f64, f64)>::new();
+    let mut prompt = SortedMap::<Target, (f64, f64)>::new();
     for (one, _) in grants.iter().filter(|(one, got)| *got == one.asked) {
         let (time, count) = prompt.entry(one.target).or_default();
         (*time, *count) = (*time + (one.answered - one.asked) as f64, *count + 1.0);
@@ -202,7 +203,7 @@ fn unexplained_share(grants: &[Grant<'_>]) -> f64 {
 
 /// Whether the times vary less without their waits than without what they would have lost on about as many shared cores.
 fn is_no_crowd(places: &[&[Use]], grants: &[Grant<'_>], size: usize) -> bool {
-    let targets = BTreeSet::from_iter(grants.iter().map(|(one, _)| one.target));
+    let targets = SortedSet::from_iter(grants.iter().map(|(one, _)| one.target));
     let step = |one: &Use| targets.range(..one.target).count();
     let points = grants.iter().map(|(one, got)| {
         let [work, time] = [*got, one.asked].map(|start| (one.answered - start) as f64);

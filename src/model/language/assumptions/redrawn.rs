@@ -7,6 +7,7 @@ use crate::types::calls::{CallSite, Caller, call_sites, calls_behind};
 use crate::types::{Loaded, Model, Target};
 use policy::config::LayerConfig;
 use serde_json::Value as Json;
+use sorted::Order;
 use std::collections::{BTreeMap, BTreeSet};
 
 impl Loaded {
@@ -35,7 +36,7 @@ impl Loaded {
             );
         }
         // The first path names it, and a choice is the likeliest to be a kind of request.
-        found.sort_by_key(|(is_choice, _)| !is_choice);
+        found.order_by_key(|(is_choice, _)| !is_choice);
         (!found.is_empty()).then(|| Assumption {
             paths: found.into_iter().map(|(_, path)| path).collect(),
             assumed: "false".to_owned(),

@@ -14,6 +14,7 @@ use crate::types::{Deployment, Service, ServiceId, Strategy};
 use clock::{Duration, Instant};
 pub(crate) use rollback::{RollbackShape, resolve_config_rollback};
 use rollback::{no_rollback, resolve_rollback};
+use sorted::Order;
 pub(crate) use strategy::{StrategyShape, resolve_strategy};
 
 record! {
@@ -68,7 +69,7 @@ pub(crate) fn resolve(
     let mut versions: Vec<Version> = Vec::new();
     let mut deployments: Vec<Deployment> = Vec::new();
     let mut shapes = Vec::from_iter(shapes.into_iter().enumerate());
-    shapes.sort_by_key(|(_, shape)| shape.at.value);
+    shapes.order_by_key(|(_, shape)| shape.at.value);
     for (position, shape) in shapes {
         let Some(service) = names.service(&shape.service, cx) else {
             continue;

@@ -1,6 +1,7 @@
 //! The answer of parallel branches.
 
 use super::Answer;
+use sorted::Order;
 
 /// The answer of parallel branches, of which `require` must succeed.
 pub(super) fn joined(branches: &[Answer], require: usize, blocking: bool) -> Answer {
@@ -8,7 +9,7 @@ pub(super) fn joined(branches: &[Answer], require: usize, blocking: bool) -> Ans
     let most = |of: fn(&Answer) -> f64| branches.iter().map(of).fold(0.0, f64::max);
     let kth = |of: fn(&Answer) -> f64| {
         let mut values: Vec<f64> = branches.iter().map(of).collect();
-        values.sort_by(f64::total_cmp);
+        values.order_by(f64::total_cmp);
         values[require - 1]
     };
     let work: f64 = branches.iter().map(|branch| branch.work).sum();

@@ -7,6 +7,7 @@ use crate::types::calls::{self, CallKind, sites_of};
 use crate::types::holding::with_wider_holds;
 use crate::types::{Distribution, Model, Source, Target, Threading};
 use policy::config::{LayerConfig, Span};
+use sorted::Order;
 use std::ops::Range;
 
 /// Endpoints, and the calls between them.
@@ -321,7 +322,7 @@ impl<'m> Graph<'m> {
         key: &dyn Fn(&CallSite) -> [usize; 4],
     ) -> Vec<Vec<usize>> {
         let key = |site: &usize| key(&self.sites[*site]);
-        sites.sort_by_cached_key(key);
+        sites.order_by_cached_key(key);
         let groups = sites.chunk_by(|a, b| key(a) == key(b));
         groups.map(<[usize]>::to_vec).collect()
     }

@@ -23,6 +23,7 @@ use crate::types::{Abandoned, Service, ServiceId, Source, Threading};
 use crate::{CallKind, Caller, late_without_slo_after};
 use clock::Duration;
 use policy::config::LayerConfig;
+use sorted::Order;
 use std::cell::LazyCell;
 use std::collections::BTreeMap;
 
@@ -113,7 +114,7 @@ pub(super) fn check(
                         ))
                     }),
             );
-            harmful.sort_by(|a, b| b.1.per_second.total_cmp(&a.1.per_second));
+            harmful.order_by(|a, b| b.1.per_second.total_cmp(&a.1.per_second));
             let ((callee, calls, bystander), others) = harmful.split_first()?;
 
             let (mut timeout, mut busy, mut attempts) = (0.0_f64, 0.0, 1);

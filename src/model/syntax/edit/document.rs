@@ -8,6 +8,7 @@ use super::{ORDERED_MAP, is_same, with};
 use crate::syntax::assumption::KEYS;
 use crate::syntax::set::{Reshape, Set, holds_names, keys, policy_to_expand, preset_layers};
 use crate::syntax::{tree, yaml};
+use sorted::Order;
 use std::ops::Range;
 use std::rc::Rc;
 
@@ -402,7 +403,7 @@ impl Document {
                 None => others.push(set),
             }
         }
-        edits.sort_by_key(|(range, ..)| range.start);
+        edits.order_by_key(|(range, ..)| range.start);
         let (mut text, mut done) = (String::new(), 0);
         for (range, new, set) in edits {
             let Some(before) = self.text.get(done..range.start) else {

@@ -4,6 +4,7 @@ use super::{Document, difference, is_same};
 use crate::syntax::set::{keys, value_at};
 use crate::syntax::tree::{Key, Node, NodeKind};
 use crate::syntax::yaml;
+use sorted::Order;
 
 impl Document {
     /// With a new last entry in the map at a path. The key may be any text.
@@ -22,7 +23,7 @@ impl Document {
             Some((map.key_of(map.own(old)?)?.range.clone(), yaml_text(new)))
         };
         let mut places = names.iter().map(place).collect::<Option<Vec<_>>>()?;
-        places.sort_by_key(|(range, _)| range.start);
+        places.order_by_key(|(range, _)| range.start);
         let mut text = own.into_text();
         for (range, new) in places.into_iter().rev() {
             text.replace_range(range, &new);

@@ -17,9 +17,9 @@ pub struct Picture {
     pub of: Option<String>,
     pub title: String,
     /// What readers must know to understand the chart.
-    pub(crate) about: String,
+    pub about: String,
     /// The name of the model or experiment, for a slide that is shown on its own.
-    pub(crate) source: String,
+    pub source: String,
     pub body: Body,
 }
 
@@ -137,10 +137,10 @@ pub struct Map {
 
 #[derive(Clone, PartialEq, Debug)]
 pub struct Cell {
-    pub(crate) text: String,
+    pub text: String,
     /// A second line, shown if there is room.
-    pub(crate) more: String,
-    pub(crate) color: Rgb,
+    pub more: String,
+    pub color: Rgb,
     /// Whether its setting misses any objective.
     pub is_missed: bool,
 }

@@ -12,7 +12,9 @@ use media::html::layered::{Layout, Spacing, layout};
 use media::style::Tone;
 use media::units::{joined, plural};
 use paint::color::{Rgb, WHITE};
-use std::collections::{BTreeSet, VecDeque};
+use sorted::{Order, Ordered};
+use std::collections::BTreeSet;
+use std::collections::VecDeque;
 use study::record::{Node, NodeKind, Topology};
 use study::review::Review;
 
@@ -132,8 +134,8 @@ fn shown(
     }
     let busy = |node: usize| utilization(record, &nodes[node].name).unwrap_or(0.0);
     let mut order =
-        Vec::from_iter((0..nodes.len()).sorted_by(|a, b| busy(*b).total_cmp(&busy(*a))));
-    order.sort_by_cached_key(|node| Mark::of(record, &nodes[*node]));
+        Vec::from_iter((0..nodes.len()).ordered_by(|a, b| busy(*b).total_cmp(&busy(*a))));
+    order.order_by_cached_key(|node| Mark::of(record, &nodes[*node]));
     let mut shown = BTreeSet::from_iter(workloads.iter().copied());
     for (rank, node) in order.into_iter().enumerate() {
         let mut more = shown.clone();

@@ -2,11 +2,12 @@
 
 use super::shapes::{Align, Paragraph, Shape, Text};
 use crate::review::slides::{Cell, Column, Rows};
-use itertools::{Itertools, chain};
+use itertools::chain;
 use media::chart::slide::labels::Area;
 use media::style::Tone;
 use media::words::capital;
 use paint::color::Rgb;
+use sorted::Ordered;
 
 /// The sizes of text that are tried. The smallest is 12 pt.
 const SIZES: [f64; 4] = [26.0, 24.0, 22.0, 20.0];
@@ -100,7 +101,12 @@ impl Grid {
 
 /// The width to which the widest columns must be narrowed, so that all fit.
 fn widest(widths: &[f64], mut room: f64) -> f64 {
-    for (at, width) in widths.iter().copied().sorted_by(f64::total_cmp).enumerate() {
+    for (at, width) in widths
+        .iter()
+        .copied()
+        .ordered_by(f64::total_cmp)
+        .enumerate()
+    {
         let share = room / (widths.len() - at) as f64;
         if width > share {
             return share;

@@ -12,6 +12,7 @@ use media::document::Document;
 use media::style::Tone;
 use media::units::{only_if, plural};
 use media::words::capital;
+use sorted::Ordered;
 use study::review::Review;
 
 const METHOD: &str = "Capacity is the highest steady load that meets all SLOs. It was found by simulating each system at \
@@ -72,7 +73,7 @@ pub(super) fn by_workload(record: &Review) -> Option<Slide> {
     let each = workloads
         .iter()
         .map(|it| (format!("`{}`", it.name), it.loads[..count].to_vec()));
-    let mut all = Vec::from_iter(each.sorted_by(|a, b| highest(&b.1).total_cmp(&highest(&a.1))));
+    let mut all = Vec::from_iter(each.ordered_by(|a, b| highest(&b.1).total_cmp(&highest(&a.1))));
     let rises = all.iter().map(|(_, loads)| highest(loads) / loads[0]);
     let (least, most) = rises
         .clone()

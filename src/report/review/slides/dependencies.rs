@@ -4,6 +4,7 @@ use super::{Cell, Column, Content, Row, Slide};
 use crate::review::words::{self, MIN_SHARE, rough_percent};
 use itertools::{Itertools, chain};
 use media::units::only_if;
+use sorted::Ordered;
 use study::review::{Dependency, Effect, Review, Trouble};
 
 /// A dependency is critical if this share of a workload's requests fails without it.
@@ -70,7 +71,7 @@ pub(crate) fn slide(record: &Review) -> Option<Slide> {
         .dependencies
         .iter()
         .map(|dependency| Outage::of(record, dependency));
-    let all = Vec::from_iter(all.sorted_by(|a, b| b.failed.total_cmp(&a.failed)));
+    let all = Vec::from_iter(all.ordered_by(|a, b| b.failed.total_cmp(&a.failed)));
     let worst = all.first()?;
     let (harmful, harmless): (Vec<_>, Vec<_>) = all.iter().partition(|outage| outage.is_harmful());
     let groups = media::words::by_key(harmful.iter().map(|outage| (outage.cells(), *outage)));

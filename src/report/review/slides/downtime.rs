@@ -4,6 +4,7 @@ use super::{Cell, Column, Content, Row, Slide};
 use crate::review::words::{self, minutes, rough_percent};
 use itertools::{Itertools, chain};
 use media::units::only_if;
+use sorted::{Order, Ordered};
 use study::review::Review;
 use study::weakest::{Kind, Scope, Weakest, Weakness};
 
@@ -49,7 +50,7 @@ fn events(risks: &Weakest) -> Vec<(&'static str, f64, String)> {
             .map(|(service, costs)| (service, costs.iter().sum::<f64>()));
         let named = sums
             .filter(|(_, sum)| *sum >= NAMED_SHARE * total)
-            .sorted_by(|a, b| b.1.total_cmp(&a.1));
+            .ordered_by(|a, b| b.1.total_cmp(&a.1));
         (
             *event,
             all.iter().map(cost).sum::<f64>(),
@@ -68,7 +69,7 @@ fn events(risks: &Weakest) -> Vec<(&'static str, f64, String)> {
         String::new(),
     ));
     events.retain(|(_, cost, _)| *cost > 1e-6 * total);
-    events.sort_by(|a, b| b.1.total_cmp(&a.1));
+    events.order_by(|a, b| b.1.total_cmp(&a.1));
     events
 }
 

@@ -8,6 +8,7 @@ use crate::review::words::{self, counts};
 use itertools::{Itertools, chain};
 use media::style::Tone;
 use media::units::{joined, only_if, plural};
+use sorted::Ordered;
 use study::review::{Footprint, Need, Review};
 
 /// `3 × 2 cores (2–8)`. Workers are named if they are all that the model states, or if they change.
@@ -37,7 +38,7 @@ pub(crate) fn needs(record: &Review, most: usize) -> Option<Slide> {
         record
             .needs
             .iter()
-            .sorted_by(|a, b| added(b).total_cmp(&added(a))),
+            .ordered_by(|a, b| added(b).total_cmp(&added(a))),
     );
     let (mut shown, mut others): (Vec<_>, Vec<_>) = all.iter().copied().partition(is_changed);
     let has_news = !shown.is_empty();

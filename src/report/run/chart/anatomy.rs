@@ -3,10 +3,10 @@
 
 use super::graph::{Graph, Part, crossings};
 use super::over_time::{self, per_window};
-use itertools::Itertools;
 use media::chart::picture::{Body, Group, Picture, Strips};
 use media::chart::plot::{Curve, CurveKind, FAILING, Measure, Plot, highest, mean, measure};
 use media::units::only_if;
+use sorted::Ordered;
 use std::collections::BTreeMap;
 use study::record::{RunRecord, Series, ServiceSeries};
 use study::{Column, SATURATED, Scope, column, utilized_resource};
@@ -67,8 +67,8 @@ pub fn groups(record: &RunRecord, graph: &Graph<'_>) -> Option<Vec<Group>> {
     });
     let order = |a: &Ranked, b: &Ranked| a.0.is_quiet.cmp(&b.0.is_quiet).then(b.1.total_cmp(&a.1));
     let services = services.filter(|(service, _)| !service.strips.is_empty());
-    let services = Some(services.sorted_by(order)).filter(|all| all.len() > 0)?;
-    let workloads = workloads.sorted_by(order).take(MAX_WORKLOADS);
+    let services = Some(services.ordered_by(order)).filter(|all| all.len() > 0)?;
+    let workloads = workloads.ordered_by(order).take(MAX_WORKLOADS);
     Some(workloads.chain(services).map(|(group, _)| group).collect())
 }
 

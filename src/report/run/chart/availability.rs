@@ -7,6 +7,7 @@ use crate::run::availability;
 use itertools::Itertools;
 use media::chart::picture::Picture;
 use media::chart::plot::{Axis, Curve, Plot, Rule, measure, values};
+use sorted::Ordered;
 use study::record::RunRecord;
 
 pub(super) fn picture(record: &RunRecord) -> Option<Picture> {
@@ -44,7 +45,7 @@ fn objectives(record: &RunRecord, workloads: &[ColoredWorkload<'_>]) -> Vec<Rule
     let targets = targets.filter(|target| (0.0..=1.0).contains(target));
     let rule = |target| Rule::of("availability", target);
     targets
-        .sorted_by(f64::total_cmp)
+        .ordered_by(f64::total_cmp)
         .dedup()
         .map(rule)
         .collect()

@@ -8,6 +8,7 @@ use itertools::{Itertools, chain};
 use media::chart::picture::{Body, Group, Picture, Strips};
 use media::chart::plot::{Axis, Curve, CurveKind, FAILING, Plot, highest, measure};
 use media::units::{joined, only_if, seconds};
+use sorted::{Order, Ordered};
 use study::falls_short;
 use study::record::{RunRecord, Series};
 
@@ -141,7 +142,7 @@ pub fn rows<'a>(graph: &'a Graph<'_>, series: &Series) -> Vec<Row<'a>> {
         ),
     });
     let mut rows: Vec<Row<'a>> = parts.filter(|row| row.outages().next().is_some()).collect();
-    rows.sort_by_key(|row| (graph.parts[row.part].depth, row.outages().min()));
+    rows.order_by_key(|row| (graph.parts[row.part].depth, row.outages().min()));
     rows
 }
 
@@ -173,5 +174,5 @@ pub fn arrows(graph: &Graph<'_>, rows: &[Row<'_>]) -> Vec<(usize, usize)> {
         let &(first, last) = rows[callee].spans.first()?;
         (first <= began && began <= last && caller != callee).then_some((callee, caller))
     });
-    arrows.sorted().dedup().collect()
+    arrows.ordered().dedup().collect()
 }

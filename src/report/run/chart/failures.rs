@@ -8,6 +8,7 @@ use media::chart::picture::Picture;
 use media::chart::plot::{
     Axis, Color, Curve, CurveKind, Plot, ValueFormat, add, highest, measure, stacked,
 };
+use sorted::Order;
 use std::collections::BTreeMap;
 use study::record::{RunRecord, WorkloadSeries};
 
@@ -45,7 +46,7 @@ pub fn by_kind<'a>(workloads: impl Iterator<Item = &'a WorkloadSeries>) -> Vec<C
     let mut kinds: Vec<(f64, &str, Vec<f64>)> = failed
         .map(|(kind, rates)| (count(&rates) / total, kind, rates))
         .collect();
-    kinds.sort_by(|a, b| b.0.total_cmp(&a.0).then(a.1.cmp(b.1)));
+    kinds.order_by(|a, b| b.0.total_cmp(&a.0).then(a.1.cmp(b.1)));
     let curves = kinds.into_iter().map(|(share, kind, rates)| {
         let color = measure::failure(kind).map_or(Color::Grey, |known| known.color);
         let name = match share {

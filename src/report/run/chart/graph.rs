@@ -3,7 +3,8 @@
 
 use itertools::{Itertools, chain};
 use media::chart::plot::add;
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::VecDeque;
+use std::collections::{BTreeMap, BTreeSet};
 use study::record::{LinkKind, NodeKind, RunRecord, Topology};
 
 /// If more calls to a service without instances fail, the others were responses that were still in transit.

@@ -6,6 +6,7 @@ use super::workloads::colored_workloads;
 use media::chart::picture::Picture;
 use media::chart::plot::{Color, Curve, CurveKind, Plot};
 use media::units::amount;
+use sorted::Order;
 use study::record::{InstanceSeries, RunRecord};
 
 /// As many as fit above each other on a slide.
@@ -15,7 +16,7 @@ const MAX_SERVICES: usize = 2;
 pub(super) fn picture(record: &RunRecord) -> Option<Picture> {
     let all = record.series.instances.iter();
     let mut services = Vec::from_iter(all.filter(|(_, own)| churn(own) > 0.0));
-    services.sort_by(|a, b| churn(b.1).total_cmp(&churn(a.1)));
+    services.order_by(|a, b| churn(b.1).total_cmp(&churn(a.1)));
     let shown = services.iter().take(MAX_SERVICES);
     let mut plots = Vec::from_iter(shown.map(|(name, own)| plot(record, name, own)));
     match services.len() {

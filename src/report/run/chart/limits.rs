@@ -5,6 +5,7 @@ use super::traffic;
 use super::workloads::colored_workloads;
 use media::chart::picture::Picture;
 use media::chart::plot::{Color, Curve, CurveKind};
+use sorted::Order;
 use study::record::RunRecord;
 
 /// The limits that change most; `None` if none does.
@@ -15,7 +16,7 @@ pub(super) fn picture(record: &RunRecord) -> Option<Picture> {
         Some((low / high, name, &series.limit))
     });
     let mut limits: Vec<_> = limits.collect();
-    limits.sort_by(|a, b| a.0.total_cmp(&b.0));
+    limits.order_by(|a, b| a.0.total_cmp(&b.0));
     let title = match limits[..] {
         [] => return None,
         [(_, name, _)] => format!("Concurrency limit of {name}"),

@@ -3,12 +3,13 @@
 use super::over_time::{self, per_window};
 use media::chart::picture::Picture;
 use media::chart::plot::{Axis, Color, Curve, CurveKind, ValueFormat, add, mean};
+use sorted::Order;
 use study::record::{NodeSeries, RunRecord};
 
 /// `None` without a node that has cores.
 pub(super) fn picture(record: &RunRecord) -> Option<Picture> {
     let mut nodes = Vec::from_iter(&record.series.nodes);
-    nodes.sort_by(|a, b| mean(&b.1.utilization).total_cmp(&mean(&a.1.utilization)));
+    nodes.order_by(|a, b| mean(&b.1.utilization).total_cmp(&mean(&a.1.utilization)));
     let &(name, busiest) = nodes.first()?;
     let of_cores = || Axis::linear(ValueFormat::Share, 0.0, 1.0).named("share of its cores");
     let title = match nodes.len() {
@@ -36,7 +37,7 @@ pub(super) fn picture(record: &RunRecord) -> Option<Picture> {
 /// The largest services of a node, and the sum of the others.
 fn services(node: &NodeSeries) -> Vec<Curve> {
     let mut services = Vec::from_iter(&node.services);
-    services.sort_by(|a, b| mean(b.1).total_cmp(&mean(a.1)));
+    services.order_by(|a, b| mean(b.1).total_cmp(&mean(a.1)));
     let named = services.iter().zip(Color::OWN);
     let stack = |name: &str, color, values| Curve::new(name, color, CurveKind::Stack, values);
     let mut curves =

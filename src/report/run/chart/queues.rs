@@ -4,12 +4,12 @@
 use super::graph::crossings;
 use super::over_time::{self, per_window};
 use crate::run::text::highlights::backlogs;
-use itertools::Itertools;
 use media::chart::picture::Picture;
 use media::chart::plot::{
     Axis, Band, Color, Curve, CurveKind, Plot, Shade, ValueFormat, highest, values,
 };
 use media::units::seconds;
+use sorted::{Order, Ordered};
 use std::cmp::Reverse;
 use study::record::{QueueSeries, RunRecord, Series};
 
@@ -48,9 +48,9 @@ pub(super) fn picture(record: &RunRecord) -> Option<Picture> {
 /// top.
 fn colored(series: &Series) -> Vec<(&str, &QueueSeries, Color)> {
     let mut all: Vec<(&String, &QueueSeries)> = series.queues.iter().collect();
-    all.sort_by(|a, b| highest(&b.1.depth).total_cmp(&highest(&a.1.depth)));
+    all.order_by(|a, b| highest(&b.1.depth).total_cmp(&highest(&a.1.depth)));
     let largest = all.iter().take(Color::OWN.len());
-    let chosen = Vec::from_iter(largest.map(|queue| queue.0).sorted());
+    let chosen = Vec::from_iter(largest.map(|queue| queue.0).ordered());
     let color = |name| Color::among(&chosen, name);
     let all = all.into_iter().rev();
     all.map(|(name, queue)| (name.as_str(), queue, color(name)))

@@ -2,6 +2,7 @@
 
 use super::over_time;
 use media::chart::plot::{Color, Curve, CurveKind, Plot};
+use sorted::Order;
 use study::record::{EdgeSeries, RunRecord};
 
 /// Windows with fewer calls than this are left out: their attempts per call are mostly chance.
@@ -20,7 +21,7 @@ pub(super) fn plot(record: &RunRecord) -> Option<Plot> {
         .iter()
         .map(|(name, edge)| (more(edge), name, edge));
     let mut repeated: Vec<_> = edges.filter(|(more, ..)| *more > 0.0).collect();
-    repeated.sort_by(|a, b| b.0.total_cmp(&a.0).then(a.1.cmp(b.1)));
+    repeated.order_by(|a, b| b.0.total_cmp(&a.0).then(a.1.cmp(b.1)));
     let curves = repeated
         .into_iter()
         .zip(Color::OWN)

@@ -2,6 +2,7 @@
 
 use crate::run::text::verdict::missed;
 use media::chart::plot::{Color, CurveKind};
+use sorted::Order;
 use std::collections::BTreeSet;
 use study::record::{RunRecord, WorkloadSeries};
 
@@ -42,7 +43,7 @@ pub(crate) fn worst_first<'a>(
             -p99.unwrap_or(0.0),
         )
     };
-    names.sort_by(|a, b| {
+    names.order_by(|a, b| {
         let (a, b) = (badness(a), badness(b));
         (a.0.cmp(&b.0))
             .then(a.1.total_cmp(&b.1))
@@ -56,7 +57,7 @@ pub(crate) fn worst_first<'a>(
 pub fn colored_workloads(record: &RunRecord) -> Vec<ColoredWorkload<'_>> {
     let mut chosen = worst_first(record, record.series.workloads.keys());
     chosen.truncate(Color::OWN.len());
-    chosen.sort();
+    chosen.order();
     let workloads = record.series.workloads.iter();
     let workloads = workloads.map(|(name, series)| ColoredWorkload {
         name,
@@ -65,7 +66,7 @@ pub fn colored_workloads(record: &RunRecord) -> Vec<ColoredWorkload<'_>> {
         named: chosen.contains(&name),
     });
     let mut workloads: Vec<ColoredWorkload<'_>> = workloads.collect();
-    workloads.sort_by_key(|colored| colored.named);
+    workloads.order_by_key(|colored| colored.named);
     workloads
 }
 

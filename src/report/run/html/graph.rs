@@ -4,6 +4,7 @@ use maud::{Html, html};
 use media::html::topology;
 use media::html::topology::{Edge, NodeBox};
 use media::units::{count, percent, rate, three_digits};
+use sorted::Order;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use study::record::{Entry, Feature, Link, LinkKind, Node, NodeKind, RunRecord};
@@ -43,9 +44,9 @@ pub fn most_notable(
         }
     }
     let mut kept = Vec::from_iter(boxes.into_iter().enumerate());
-    kept.sort_by_key(|(at, _)| Reverse(calls[*at]));
+    kept.order_by_key(|(at, _)| Reverse(calls[*at]));
     kept.truncate(most);
-    kept.sort_by_key(|(at, _)| *at);
+    kept.order_by_key(|(at, _)| *at);
     let position = |old| kept.binary_search_by_key(&old, |(at, _)| *at).ok();
     let links = links.into_iter().filter_map(|link| {
         let (from, to) = (position(link.from)?, position(link.to)?);

@@ -3,6 +3,7 @@
 use media::chart::plot::value_format::ValueFormat;
 use media::document::{Cell, Document, Table};
 use media::units::count;
+use sorted::Order;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use study::figures::{ComponentKind, Row, kind};
@@ -87,7 +88,7 @@ fn most_notable<'a, N>(
         doc.note(&format!(
             "The {MAX_ROWS} of {all} with the most failures, then the most traffic. result.json has all."
         ));
-        rows.sort_by_cached_key(|(_, entry)| {
+        rows.order_by_cached_key(|(_, entry)| {
             let traffic = ["issued", "arrivals", "calls"].map(|key| entry.count(key));
             Reverse((entry.failed() + entry.count("refused"), traffic))
         });

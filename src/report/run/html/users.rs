@@ -10,6 +10,7 @@ use media::chart::plot::{
     Axis, Color, Curve, CurveKind, Plot, ValueFormat, highest, measure, stacked, values,
 };
 use media::html::plot::Plots;
+use sorted::Order;
 use study::record::{RunRecord, Series, WorkloadSeries};
 
 /// The largest number of workloads that are shown unfolded.
@@ -21,7 +22,7 @@ const BARS: usize = 48;
 pub(super) fn workloads(record: &RunRecord, plots: &mut Plots) -> Html {
     let mut workloads = colored_workloads(record);
     let order = worst_first(record, record.series.workloads.keys());
-    workloads.sort_by_cached_key(|colored| order.iter().position(|name| *name == colored.name));
+    workloads.order_by_cached_key(|colored| order.iter().position(|name| *name == colored.name));
     let folded = workloads.split_off(workloads.len().min(MAX_WORKLOADS));
     html! {
         @for colored in workloads { h3 { (colored.name) } (workload(record, colored, plots)) }

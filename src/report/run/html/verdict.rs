@@ -10,6 +10,7 @@ use media::html::{lines, prose};
 use media::units::{availability, count, milliseconds, request_rate};
 use media::words::capital;
 use media::words::slo::{label, measured, target};
+use sorted::Order;
 
 use maud::{Html, html};
 use study::record::{Entry, ObjectiveRecord, RunRecord};
@@ -21,7 +22,7 @@ const SHOWN: usize = 6;
 pub(crate) fn draw(record: &RunRecord, before: &Snapshot) -> Html {
     let (words, tone) = headline(record);
     let mut objectives: Vec<&ObjectiveRecord> = stated(record).collect();
-    objectives.sort_by_key(|o| o.verdict.strength());
+    objectives.order_by_key(|o| o.verdict.strength());
     let harms = harms(record).into_iter().map(|((sign, tone), text)| html! { span.mark.(tone.class()) { (sign) } " " b { (prose(&text)) } });
     let objectives = objectives
         .into_iter()

@@ -3,6 +3,7 @@
 use media::document::Table;
 use media::style::Tone;
 use media::units::{NOTHING, count, figure, seconds, share};
+use sorted::Order;
 use std::cmp::Reverse;
 use study::Unit;
 use study::figures::{ComponentKind, kind};
@@ -68,7 +69,7 @@ pub(super) fn counts(entry: &Entry, keys: &[(&str, &str)]) -> Vec<String> {
 /// `failed: 1,203 timeout, 12 rejected`, most frequent first; `None` if nothing failed.
 pub(super) fn failures(entry: &Entry) -> Option<String> {
     let mut kinds: Vec<_> = entry.kinds("failed")?.iter().collect();
-    kinds.sort_by_key(|(kind, n)| (Reverse(**n), *kind));
+    kinds.order_by_key(|(kind, n)| (Reverse(**n), *kind));
     let words = kinds.iter().map(|(kind, n)| count(**n) + " " + kind);
     (!kinds.is_empty()).then(|| format!("failed: {}", Vec::from_iter(words).join(", ")))
 }

@@ -4,6 +4,7 @@ use super::columns::{Named, counts, failures, table};
 use itertools::{Itertools, chain};
 use media::document::Document;
 use media::units::{count, milliseconds, only_if, percent, share, three_digits};
+use sorted::{Order, Ordered};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use study::record::{Entry, RunRecord};
@@ -41,7 +42,7 @@ pub(super) fn busiest(record: &RunRecord) -> String {
         .filter_map(|(name, pool)| Some((&**name, Some("connections"), pool.mean("utilization")?)));
     let busiest = Vec::from_iter(
         chain!(services, pools)
-            .sorted_by(|a, b| b.2.total_cmp(&a.2))
+            .ordered_by(|a, b| b.2.total_cmp(&a.2))
             .take(3),
     );
     let common = busiest
@@ -76,7 +77,7 @@ pub(super) fn services(all: &Entries, doc: &mut Document) {
     let mut rows = Vec::from_iter(all);
     if rows.len() > MAX_SERVICES {
         // The bits of positive numbers are in their order.
-        rows.sort_by_cached_key(|(_, s)| Reverse(s.mean("utilization_peak").map(f64::to_bits)));
+        rows.order_by_cached_key(|(_, s)| Reverse(s.mean("utilization_peak").map(f64::to_bits)));
         rows.truncate(MAX_SERVICES);
     }
     let table = table(("services", "service"), rows, &columns);
@@ -237,7 +238,7 @@ fn worst<'a>(
     trouble: fn(&Entry) -> [u64; 2],
 ) -> (Vec<Named<'a>>, usize) {
     let mut rows = Vec::from_iter(all);
-    rows.sort_by_cached_key(|(_, entry)| Reverse(trouble(entry)));
+    rows.order_by_cached_key(|(_, entry)| Reverse(trouble(entry)));
     (rows.iter().take(MAX_CALLS).copied().collect(), rows.len())
 }
 

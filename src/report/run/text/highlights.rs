@@ -3,6 +3,7 @@
 use crate::explain::rows::per_run;
 use itertools::{Itertools, chain};
 use media::units::{count, milliseconds, only_if, percent, plural, seconds};
+use sorted::Ordered;
 use std::collections::BTreeMap;
 use study::of_maximum;
 use study::record::{Entry, Feature, RunRecord};
@@ -130,7 +131,7 @@ pub(crate) fn backlogs(record: &RunRecord) -> Vec<(&str, String)> {
         .filter_map(|(name, queue)| Some((name, queue, queue.mean("depth.max")?)));
     let largest = peaks
         .filter(|(.., peak)| *peak >= MIN_BACKLOG)
-        .sorted_by(|a, b| b.2.total_cmp(&a.2));
+        .ordered_by(|a, b| b.2.total_cmp(&a.2));
     // The peak is that of the worst run, and what follows it is a mean.
     let and = if record.replications > 1 {
         "and on average"
@@ -178,7 +179,7 @@ fn detection(record: &RunRecord) -> impl Iterator<Item = String> {
     });
     let slowest = times
         .filter(|(_, kind, ms, _)| *kind != "static" && *ms > 0.0)
-        .sorted_by(|a, b| b.2.total_cmp(&a.2))
+        .ordered_by(|a, b| b.2.total_cmp(&a.2))
         .unique_by(|(_, kind, ..)| *kind);
     slowest.filter_map(|(name, kind, _, key)| {
         let time = longest(record, &record.discovery[name], key)?;

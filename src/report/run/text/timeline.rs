@@ -13,6 +13,7 @@ use media::units::{
     amount, availability, clock, count, milliseconds, only_if, request_rate, seconds,
 };
 use media::words::by_key;
+use sorted::Order;
 use study::record::{FaultSpan, MAX_FAULT_SPANS, RunRecord, WorkloadSeries};
 use unicode_width::UnicodeWidthStr;
 
@@ -209,7 +210,7 @@ fn overlaid(marks: String, more: String) -> String {
 /// `db crash: 3 spells, 45 s in all`. Time in which spans overlap counts once.
 fn recurring(spans: &[&FaultSpan], all: &[FaultSpan]) -> String {
     let mut spans = spans.to_vec();
-    spans.sort_by(|a, b| a.from_s.total_cmp(&b.from_s));
+    spans.order_by(|a, b| a.from_s.total_cmp(&b.from_s));
     let (mut active, mut end) = (0.0, 0.0);
     for span in &spans {
         active += (span.to_s - span.from_s.max(end)).max(0.0);

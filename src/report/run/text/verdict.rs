@@ -7,6 +7,7 @@ use media::style::Tone;
 use media::units::{availability, count, joined, only_if, percent, plural, seconds, three_digits};
 use media::words::doubts::is_incomplete;
 use media::words::slo::{LOST_MESSAGES, harm, label, measured, target};
+use sorted::Ordered;
 use study::objectives::Verdict;
 use study::record::{Budget, Harm, ObjectiveRecord, RunRecord};
 use study::{Figure, Kind, MetricKey, Unit};
@@ -42,7 +43,7 @@ pub(super) fn write(record: &RunRecord, most: usize, doc: &mut Document) {
     doc.more(harms.len(), most, "such harms");
 
     let all = Vec::from_iter(
-        stated(record).sorted_by_key(|slo| (slo.verdict.strength(), slo.value.is_none())),
+        stated(record).ordered_by_key(|slo| (slo.verdict.strength(), slo.value.is_none())),
     );
     let (shown, others) = all.split_at(most.min(all.len()));
     let remarks = Vec::from_iter(shown.iter().map(|slo| remarks(record, slo)));

@@ -2,20 +2,20 @@
 
 use super::columns::{counts, failures, table};
 use super::verdict::missed;
-use itertools::Itertools;
 use media::document::{Document, Table};
 use media::units::interval::{figure_within, with_interval};
 use media::units::{
     count, figure, joined, milliseconds, only_if, percent, plural, recovery_time, request_rate,
     seconds,
 };
+use sorted::Ordered;
 use std::cmp::Reverse;
 use study::record::{Entry, RunRecord};
 use study::{Kind, MetricKey, Recovered, Unit};
 
 /// Those that miss an SLO first, then by their failures and their requests.
 pub(super) fn worst_first(record: &RunRecord) -> Vec<(&String, &Entry)> {
-    let all = record.workloads.iter().sorted_by_key(|(name, workload)| {
+    let all = record.workloads.iter().ordered_by_key(|(name, workload)| {
         let misses = missed(record).any(|slo| slo.workload == **name);
         Reverse((misses, workload.failed(), workload.count("issued")))
     });

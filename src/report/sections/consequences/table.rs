@@ -8,6 +8,7 @@ use media::data::{Cells, DataTable};
 use media::document::{Cell, Document, Media, Table};
 use media::style::Tone;
 use media::units::{joined, only_if, plural};
+use sorted::Ordered;
 use study::objectives::Verdict;
 use study::{Consequence, Consequences, Effect, Figure, Subject};
 
@@ -67,7 +68,7 @@ impl<'a> Rows<'a> {
             (None, Subject::Slo | Subject::Named | Subject::Release | Subject::Cost) => Tier::Stake,
             (None, _) => Tier::Other,
         };
-        let order = (0..table.rows.len()).sorted_by_cached_key(|at| {
+        let order = (0..table.rows.len()).ordered_by_cached_key(|at| {
             let row = &table.rows[*at];
             (tier(row), in_price(row).unwrap_or(usize::MAX), row.subject)
         });
@@ -78,7 +79,7 @@ impl<'a> Rows<'a> {
             table,
             rows: part
                 .iter()
-                .sorted()
+                .ordered()
                 .map(|at| &table.rows[*at])
                 .map(|row| (row, in_price(row).is_some()))
                 .collect(),

@@ -4,6 +4,7 @@ use super::cells::{label, place, value};
 use itertools::Itertools;
 use media::style::Tone;
 use media::units::{joined, only_if};
+use sorted::Order;
 use std::cmp::Reverse;
 use study::objectives::Verdict;
 use study::{Choice, Consequence, Consequences, Effect, PriceItem, Subject};
@@ -85,7 +86,7 @@ fn misses_an_slo(table: &Consequences, setting: usize) -> bool {
 pub(super) fn weighed_price(table: &Consequences) -> Vec<PriceItem<'_>> {
     let objections = table.objections();
     let mut price = table.price();
-    price.sort_by_cached_key(|it| {
+    price.order_by_cached_key(|it| {
         let is_objection = objections.iter().any(|own| std::ptr::eq(own.row, it.row));
         let is_minor =
             it.row.cells[0].verdict == Some(Verdict::Met) || it.row.subject == Subject::Other;

@@ -10,6 +10,7 @@ use media::style::Style;
 use media::units::interval::figure_within;
 use media::units::{joined, only_if};
 use media::words::shorten::shorten;
+use sorted::{Order, Ordered};
 use std::collections::BTreeMap;
 use study::objectives::{Objective, Verdict};
 use study::record::Estimate;
@@ -311,7 +312,7 @@ impl Dimension {
         }
         if levels.iter().all(|level| level.number.is_some()) {
             let number = |level: &Level| level.number.unwrap_or(0.0);
-            levels.sort_by(|a, b| number(a).total_cmp(&number(b)));
+            levels.order_by(|a, b| number(a).total_cmp(&number(b)));
         }
         let place = |label: &str| levels.iter().position(|l| l.label == label);
         let of_cell = (0..cells)
@@ -416,7 +417,7 @@ impl Dimension {
         if self.levels.len() != other.levels.len() {
             return false;
         }
-        let pairs = self.of_cell.iter().zip(&other.of_cell).sorted().dedup();
+        let pairs = self.of_cell.iter().zip(&other.of_cell).ordered().dedup();
         let partners = Vec::from_iter(pairs.map(|(_, theirs)| *theirs));
         if partners.len() != self.levels.len() || !partners.iter().all_unique() {
             return false;

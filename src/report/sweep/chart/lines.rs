@@ -8,6 +8,7 @@ use media::chart::paper::Figure;
 use media::chart::picture::{Body, Picture};
 use media::chart::plot::{Color, Curve, CurveKind, Pattern, Plot, Rule};
 use media::units::joined;
+use sorted::Order;
 use study::Unit;
 
 /// The largest number of lines in a panel.
@@ -124,7 +125,7 @@ pub fn looks(labels: &[&str]) -> Vec<usize> {
             % Color::OWN.len()
     };
     let mut order = Vec::from_iter(0..labels.len());
-    order.sort_by_key(|at| labels[*at]);
+    order.order_by_key(|at| labels[*at]);
     let mut looks = vec![usize::MAX; labels.len()];
     order.retain(|at| {
         let is_taken = looks.contains(&own(at));

@@ -1,6 +1,7 @@
 //! Which axis of a sweep runs across a chart, which has the lines, and which have the panels.
 
 use super::design::Dimension;
+use sorted::Order;
 use std::cmp::Reverse;
 use study::sweep::ValueType;
 
@@ -11,7 +12,7 @@ pub(super) fn arranged(
     stated: [Option<usize>; 3],
     choices: &[usize],
 ) -> (Vec<Dimension>, bool) {
-    axes.sort_by_key(|axis| (axis.kind == ValueType::Text, Reverse(axis.levels.len())));
+    axes.order_by_key(|axis| (axis.kind == ValueType::Text, Reverse(axis.levels.len())));
     let is_choice = |axis: &Dimension| axis.paths.iter().any(|path| choices.contains(path));
     let [mut across, mut lines, panels] = stated.map(|path| {
         take(&mut axes, |axis| {

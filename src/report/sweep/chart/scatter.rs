@@ -3,10 +3,10 @@
 
 use super::design::{Design, Dimension};
 use super::words::heading;
-use itertools::Itertools;
 use media::chart::paper::Figure;
 use media::chart::picture::{Body, Picture};
 use media::chart::plot::{Color, Curve, CurveKind, Plot};
+use sorted::{Order, Ordered};
 
 /// The largest number of axes that are drawn.
 const MAX_AXES: usize = 6;
@@ -59,7 +59,7 @@ fn plots(design: &Design<'_>, figure: usize) -> Vec<Plot> {
         .map(|axis| (axis, correlation(design, axis, figure)))
         .collect();
     let strength = |r: Option<f64>| r.map_or(0.0, f64::abs);
-    axes.sort_by(|a, b| strength(b.1).total_cmp(&strength(a.1)));
+    axes.order_by(|a, b| strength(b.1).total_cmp(&strength(a.1)));
     axes.truncate(MAX_AXES);
     let points = (0..design.cells())
         .filter_map(|cell| Some((cell, design.estimate(cell, figure)?.mean?)))
@@ -112,7 +112,7 @@ pub fn spearman(x: &[f64], y: &[f64]) -> Option<f64> {
 
 /// The ranks of values, from 1; equal values get the mean of their ranks.
 pub fn ranks(values: &[f64]) -> Vec<f64> {
-    let sorted = Vec::from_iter(values.iter().copied().sorted_by(f64::total_cmp));
+    let sorted = Vec::from_iter(values.iter().copied().ordered_by(f64::total_cmp));
     let first = |value: &f64| sorted.partition_point(|other| other < value) + 1;
     let last = |value: &f64| sorted.partition_point(|other| other <= value);
     Vec::from_iter(values.iter().map(|it| (first(it) + last(it)) as f64 / 2.0))

@@ -24,6 +24,7 @@ use itertools::chain;
 use record::mechanism::Mechanism as M;
 use record::{Cause, CauseKind, DueKind, RunRecord, edge};
 use rule::{Clause, Rule, filled};
+use sorted::Order;
 
 pub const RULES: [&[Rule]; 6] = [
     capacity::RULES,
@@ -213,7 +214,7 @@ pub(super) fn join_failed_starts(record: &RunRecord, causes: &mut Vec<Factor>) {
         causes[needed].gauges.splice(0..0, of_starts);
         causes[needed].share += causes[start].share;
         causes.remove(start);
-        causes.sort_by(|a, b| b.share.total_cmp(&a.share));
+        causes.order_by(|a, b| b.share.total_cmp(&a.share));
     }
 }
 

@@ -9,7 +9,7 @@ use itertools::Itertools;
 use record::mechanism::Mechanism as M;
 use record::mechanism::Role;
 use record::{CauseKind, edge};
-use std::collections::BTreeSet;
+use sorted::{Ordered, SortedSet};
 
 const POOL_KEYS: &[&str] = &["pools", "workers"];
 
@@ -108,8 +108,8 @@ fn deadlock_of_locks(case: &Case<'_>) -> Option<String> {
         let (root, locks) = (witness.chain[witness.root], witness.chain.iter());
         // The first lock is that of the witness, which may only wait behind the cycle.
         let cycle = locks.filter(|link| link.what == CauseKind::Locked).skip(1);
-        let services = BTreeSet::from_iter(cycle.clone().map(|link| &*link.at));
-        let holders = BTreeSet::from_iter(cycle.filter_map(|link| link.holder()));
+        let services = SortedSet::from_iter(cycle.clone().map(|link| &*link.at));
+        let holders = SortedSet::from_iter(cycle.filter_map(|link| link.holder()));
         (root.what == CauseKind::Locked).then_some((services, holders))
     })?;
     Some(format!(
@@ -131,7 +131,11 @@ fn deadlock_of_slots(case: &Case<'_>) -> Option<String> {
                 .any(|link| link.at == links[*first].at)
         })?;
         Some(Vec::from_iter(
-            links[start..].iter().map(|link| &*link.at).sorted().dedup(),
+            links[start..]
+                .iter()
+                .map(|link| &*link.at)
+                .ordered()
+                .dedup(),
         ))
     })?;
     let holders = cycle.iter().map(|place| {

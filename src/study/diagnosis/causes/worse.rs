@@ -13,6 +13,7 @@ use itertools::Itertools;
 use measure::exhausted::SATURATED;
 use record::mechanism::{Mechanism as M, Role};
 use record::{CauseKind, DueKind, Feature, RunRecord, edge};
+use sorted::Ordered;
 
 /// A mechanism made an incident worse if it lies on the way of this share of the root cause's evidence.
 const MIN_WORSE_SHARE: f64 = 0.2;
@@ -90,7 +91,7 @@ fn on_the_way(root: &Factor, witness: &Witness<'_>) -> impl Iterator<Item = Reas
         });
     let reasons =
         steps.map(|(mechanism, position)| Reason::new(mechanism, &witness.chain[position].at));
-    reasons.sorted().dedup()
+    reasons.ordered().dedup()
 }
 
 /// The endpoint that holds most of a pool on the way, if others could.

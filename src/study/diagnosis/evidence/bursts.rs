@@ -21,7 +21,7 @@ use super::witness::{mechanisms, ranked};
 use itertools::Itertools;
 use record::mechanism::{Mechanism, Role};
 use record::{Cause, CauseCount, CauseKind, RunRecord, UNANSWERED};
-use std::collections::BTreeMap;
+use sorted::{Order, SortedMap};
 use std::ops::Range;
 
 /// Steady failures or degraded responses of a smaller share are an incident only if they miss an SLO.
@@ -362,7 +362,7 @@ pub(crate) fn stalled_since(record: &RunRecord, workload: &str, window: usize) -
 type Kind<'a> = Option<(Mechanism, &'a str)>;
 
 /// By workload and kind: the failures of each window.
-fn failed(record: &RunRecord) -> BTreeMap<&str, BTreeMap<Kind<'_>, Vec<u64>>> {
+fn failed(record: &RunRecord) -> SortedMap<&str, SortedMap<Kind<'_>, Vec<u64>>> {
     let kinds = Vec::from_iter(record.causes.chains.iter().map(|links| {
         let first = mechanisms(&Vec::from_iter(links)).first().copied();
         let first = first.map_or((Mechanism::Unknown, ""), |(mechanism, position)| {
@@ -373,7 +373,7 @@ fn failed(record: &RunRecord) -> BTreeMap<&str, BTreeMap<Kind<'_>, Vec<u64>>> {
             .all(|link| link.event().is_none())
             .then_some(first)
     }));
-    let mut all: BTreeMap<&str, BTreeMap<_, Vec<u64>>> = BTreeMap::new();
+    let mut all: SortedMap<&str, SortedMap<_, Vec<u64>>> = SortedMap::new();
     for row in unintended(record) {
         let kind = kinds[row.chain as usize].filter(|_| row.outcome != UNANSWERED);
         let counts = all
@@ -414,7 +414,7 @@ fn is_steady(own: &[u64], failed: &[u64], ended: &[u64]) -> bool {
     let mut steps = Vec::from_iter(
         neighbours.map(|(a, b)| (a.0 / a.1 - b.0 / b.1).powi(2) / (1.0 / a.1 + 1.0 / b.1)),
     );
-    steps.sort_by(f64::total_cmp);
+    steps.order_by(f64::total_cmp);
     steps.truncate(steps.len() * 9 / 10);
     let noise = steps.iter().sum::<f64>() / steps.len().max(1) as f64 / 0.62;
     let (mut squares, mut ahead, mut least, mut most, mut freedom) = (0.0, 0.0, 0.0, 0.0, -1.0);
@@ -435,7 +435,7 @@ pub fn is_burst(failed: u64, ended: u64, most: f64) -> bool {
 }
 
 pub fn lower_quartile(mut shares: Vec<f64>) -> f64 {
-    shares.sort_by(f64::total_cmp);
+    shares.order_by(f64::total_cmp);
     shares.get(shares.len() / 4).copied().unwrap_or(0.0)
 }
 

@@ -3,9 +3,9 @@
 //! Chains and spans are stored with the label of their event, which several events may share. This is the only reader of those
 //! labels; the rest of the diagnosis knows an event by its id.
 
-use itertools::Itertools;
 use record::limits::WrittenEvent;
 use record::{Cause, Entry, FaultSpan, RunRecord};
+use sorted::Ordered;
 use std::cmp::Ordering;
 use std::ops::Range;
 
@@ -130,7 +130,7 @@ pub(crate) fn event_starts(record: &RunRecord) -> Vec<usize> {
         events => Vec::from_iter(events.iter().filter_map(|event| event.start_s)),
     };
     let starts = starts.into_iter().filter(|start_s| *start_s > 0.0);
-    Vec::from_iter(starts.map(|start_s| window_at(record, start_s)).sorted())
+    Vec::from_iter(starts.map(|start_s| window_at(record, start_s)).ordered())
 }
 
 /// The windows in which faults end that strike at a set time.

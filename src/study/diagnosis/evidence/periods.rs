@@ -4,6 +4,7 @@ use super::bursts::{MIN_REQUESTS, is_burst, join, threshold};
 use super::events::{event_ends, event_starts, measured, window_at};
 use itertools::{Itertools, chain};
 use record::RunRecord;
+use sorted::{Order, Ordered};
 use std::ops::Range;
 
 /// So many times the usual share is a rise, however large that share is.
@@ -93,7 +94,7 @@ pub(crate) fn of_messages(
 
 /// The same episodes of several workloads, joined where they follow the same event.
 pub(crate) fn joined(record: &RunRecord, mut episodes: Vec<Range<usize>>) -> Vec<Range<usize>> {
-    episodes.sort_by_key(|episode| episode.start);
+    episodes.order_by_key(|episode| episode.start);
     let eras = by_event(record, episodes)
         .into_iter()
         .filter_map(|own| Some(own.first()?.start..own.iter().map(|episode| episode.end).max()?));
@@ -111,14 +112,14 @@ pub(crate) fn gaps(
     let borders = borders
         .chain(event_starts(record))
         .filter(|window| all.contains(window));
-    let borders = borders.chain([all.start, all.end]).sorted().dedup();
+    let borders = borders.chain([all.start, all.end]).ordered().dedup();
     let gaps = borders.tuple_windows().map(|(start, end)| start..end);
     Vec::from_iter(gaps.filter(|gap| episodes.iter().all(|range| !range.contains(&gap.start))))
 }
 
 /// Stretches in the order of time, grouped by the last start or end of an event before them.
 fn by_event(record: &RunRecord, stretches: Vec<Range<usize>>) -> Vec<Vec<Range<usize>>> {
-    let events = Vec::from_iter(chain(event_starts(record), event_ends(record)).sorted());
+    let events = Vec::from_iter(chain(event_starts(record), event_ends(record)).ordered());
     let eras = (stretches.into_iter())
         .chunk_by(|stretch| events.partition_point(|start| *start <= stretch.start));
     Vec::from_iter(eras.into_iter().map(|(_, own)| own.collect()))

@@ -14,7 +14,7 @@ use record::{
     CallSettings, Cause, FaultSpan, Feature, NodeKind, RunRecord, ServiceSeries, ServiceSettings,
     Topology, edge,
 };
-use std::collections::{BTreeMap, BTreeSet};
+use sorted::{Ordered, SortedMap, SortedSet};
 use std::ops::Range;
 
 /// A burst goes on across so many windows without failures, as sparse traffic leaves some by chance. The number is a choice.
@@ -147,7 +147,7 @@ impl<'a> View<'a> {
             let counts = own.issued.iter().map(|rate| rate * series.window_s);
             let median = counts
                 .clone()
-                .sorted_by(f64::total_cmp)
+                .ordered_by(f64::total_cmp)
                 .nth(own.issued.len() / 2)
                 .unwrap_or(0.0);
             let is_high = |count: f64| {
@@ -259,7 +259,7 @@ impl<'a> View<'a> {
             .filter(|name| edge::callee(name) == service);
         edges
             .map(|name| edge::target(name))
-            .sorted()
+            .ordered()
             .dedup()
             .count()
     }
@@ -303,7 +303,7 @@ impl<'a> View<'a> {
                 .take(self.windows.end)
                 .skip(self.windows.start)
                 .copied();
-            own.sorted_by(f64::total_cmp)
+            own.ordered_by(f64::total_cmp)
                 .nth(self.windows.len().saturating_sub(1) / 2)
         };
         let series = self.record.series.services.get(service)?;
@@ -533,15 +533,15 @@ impl<'a> View<'a> {
     }
 
     /// A service, and the services and workloads that call it, directly or not.
-    pub(crate) fn upstream<'s>(&'s self, service: &'s str) -> BTreeSet<&'s str> {
+    pub(crate) fn upstream<'s>(&'s self, service: &'s str) -> SortedSet<&'s str> {
         let ends = |call: &'s String| (edge::callee(call), edge::caller(call));
         reachable(vec![service], self.record.series.edges.keys().map(ends))
     }
 }
 
 /// Some places, and all to which links lead from there.
-fn reachable<T: Copy + Ord>(mut open: Vec<T>, links: impl Iterator<Item = (T, T)>) -> BTreeSet<T> {
-    let (mut next, mut reached) = (BTreeMap::<T, Vec<T>>::new(), BTreeSet::new());
+fn reachable<T: Copy + Ord>(mut open: Vec<T>, links: impl Iterator<Item = (T, T)>) -> SortedSet<T> {
+    let (mut next, mut reached) = (SortedMap::<T, Vec<T>>::new(), SortedSet::new());
     for (from, to) in links {
         next.entry(from).or_default().push(to);
     }

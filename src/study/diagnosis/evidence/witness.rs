@@ -7,7 +7,7 @@ use itertools::Itertools;
 use record::mechanism::{Mechanism, Role};
 use record::profile::{Fate, Profile};
 use record::{Cause, CauseCount, CauseKind, DueKind, Feature, RunRecord, edge};
-use std::collections::BTreeMap;
+use sorted::{Ordered, SortedMap};
 use std::ops::Range;
 
 /// Requests ran out of time where their share of it has grown by at least this much; less may be the noise of the samples.
@@ -234,11 +234,11 @@ fn root_cause(view: &View<'_>, chain: &[&Cause], harm: Harm) -> Option<(Mechanis
 
 /// The sum of the weights for each key, the largest first.
 pub(crate) fn ranked<K: Ord>(weights: impl IntoIterator<Item = (K, f64)>) -> Vec<(K, f64)> {
-    let mut sums = BTreeMap::new();
+    let mut sums = SortedMap::new();
     for (key, weight) in weights {
         *sums.entry(key).or_insert(0.0) += weight;
     }
-    Vec::from_iter(sums.into_iter().sorted_by(|a, b| b.1.total_cmp(&a.1)))
+    Vec::from_iter(sums.into_iter().ordered_by(|a, b| b.1.total_cmp(&a.1)))
 }
 
 /// The key with the largest share of the weights, and that share. What has no key counts in the total.
@@ -261,7 +261,7 @@ pub(crate) fn core_windows<'w, 'a: 'w>(
     witnesses: impl IntoIterator<Item = &'w Witness<'a>>,
     margin: f64,
 ) -> Range<usize> {
-    let mut weights = BTreeMap::new();
+    let mut weights = SortedMap::new();
     for witness in witnesses {
         *weights.entry(witness.window).or_insert(0.0) += witness.weight;
     }
@@ -289,7 +289,7 @@ pub(crate) fn of_failures<'a>(record: &'a RunRecord, rows: &[&'a CauseCount]) ->
         .minmax()
         .into_option();
     let windows = windows.map_or(0..0, |(first, last)| first..last + 1);
-    let mut slowest = BTreeMap::new();
+    let mut slowest = SortedMap::new();
     let witnesses = rows.iter().map(|row| {
         let (view, links) = (
             View::at(record, row.window as usize),
@@ -362,7 +362,7 @@ fn longest_wait<'a>(
                 .map(|witness| (witness.reason(), witness.weight / total)),
         )
     };
-    let (now, usual) = (shares(&failed), BTreeMap::from_iter(shares(&ordinary)));
+    let (now, usual) = (shares(&failed), SortedMap::from_iter(shares(&ordinary)));
     let gains = ranked(
         now.iter()
             .map(|(reason, share)| (reason, share - usual.get(reason).unwrap_or(&0.0))),

@@ -18,7 +18,7 @@ use record::mechanism::{Mechanism, Role};
 use record::profile::{Fate, Profile, queue_of};
 use record::unit::Unit;
 use record::{CauseCount, RunRecord};
-use std::collections::BTreeMap;
+use sorted::{Order, SortedMap};
 use std::ops::Range;
 use triggers::{SPAN_MARGIN, preceding};
 use weighing::of_witnesses;
@@ -73,7 +73,7 @@ pub(super) fn find(record: &RunRecord) -> Diagnosis {
         .iter_mut()
         .for_each(|incident| add_backlog_cause(record, incident));
     sort(&mut incidents);
-    tails.sort_by_key(|tail| (tail.objective.is_none(), std::cmp::Reverse(tail.slow.count)));
+    tails.order_by_key(|tail| (tail.objective.is_none(), std::cmp::Reverse(tail.slow.count)));
     Diagnosis {
         recovery: Recovered::all(record),
         slo: record.slo.clone(),
@@ -382,13 +382,13 @@ fn sort(incidents: &mut [Incident]) {
             .first()
             .map(|root| Reason::new(root.mechanism, &root.at))
     };
-    let by_place = BTreeMap::from_iter(ranked(
+    let by_place = SortedMap::from_iter(ranked(
         failures
             .clone()
             .map(|failure| (place(failure), failure.affected as f64)),
     ));
     let most_failed = failures.map(|failure| failure.affected).max().unwrap_or(0) as f64;
-    incidents.sort_by_key(|incident| {
+    incidents.order_by_key(|incident| {
         let is_minor = incident.symptom == Symptom::Failed
             && (incident.affected as f64) < MIN_SHARE_OF_BURST * most_failed;
         (

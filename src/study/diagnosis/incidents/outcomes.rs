@@ -10,6 +10,7 @@ use crate::units::ended;
 use itertools::Itertools;
 use record::mechanism::Mechanism as M;
 use record::{Entry, RunRecord, edge};
+use sorted::Order;
 use std::cmp::Reverse;
 
 /// One way in which the harm of an incident came about.
@@ -123,7 +124,7 @@ fn incident(
     mut sources: Vec<Source<'_>>,
 ) -> Option<Incident> {
     sources.retain(|source| source.count > 0);
-    sources.sort_by_key(|source| Reverse(source.count));
+    sources.order_by_key(|source| Reverse(source.count));
     let route = vec![edge::callee(sources.first()?.at).to_owned()];
     let affected = sources.iter().map(|source| source.count).sum();
     let events = sources

@@ -3,10 +3,9 @@
 use crate::causes;
 use crate::content::diagnosis::{Reason, Tail, TailPart};
 use crate::evidence::witness::Witness;
-use itertools::Itertools;
 use record::mechanism::Mechanism;
 use record::profile::Profile;
-use std::collections::BTreeMap;
+use sorted::{Ordered, SortedMap};
 
 const SLOWED_WORK: [Mechanism; 6] = [
     Mechanism::CpuThrottling,
@@ -22,7 +21,7 @@ pub(super) fn tail(
     profile: &Profile,
     [slow, ordinary]: [&[Witness<'_>]; 2],
 ) -> Tail {
-    let mut times = BTreeMap::<Reason, (f64, f64)>::new();
+    let mut times = SortedMap::<Reason, (f64, f64)>::new();
     for witness in slow {
         times.entry(witness.own_wait()).or_default().0 += witness.weight;
     }
@@ -54,7 +53,7 @@ pub(super) fn tail(
         slow: profile.slow,
         ordinary: profile.ordinary,
         parts: parts
-            .sorted_by(|a, b| (b.slow_ms - b.ordinary_ms).total_cmp(&(a.slow_ms - a.ordinary_ms)))
+            .ordered_by(|a, b| (b.slow_ms - b.ordinary_ms).total_cmp(&(a.slow_ms - a.ordinary_ms)))
             .collect(),
     }
 }

@@ -6,6 +6,7 @@ use crate::evidence::view::{MAX_QUIET_WINDOWS, View};
 use crate::evidence::witness::{Witness, core_windows, ranked};
 use itertools::Itertools;
 use record::RunRecord;
+use sorted::Ordered;
 
 /// An event is a likely trigger if this share of the evidence names it.
 const MIN_EVENT_SHARE: f64 = 0.05;
@@ -27,7 +28,7 @@ pub(super) fn likely_triggers(record: &RunRecord, witnesses: &[Witness<'_>]) -> 
             let events = events
                 .chain(witness.surge(record))
                 .chain(witness.deposed_after(record))
-                .sorted()
+                .ordered()
                 .dedup();
             events.map(|event| (event, witness.weight / total))
         });

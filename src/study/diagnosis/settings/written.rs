@@ -8,7 +8,7 @@ use model::{
 use record::limits::{Limit, Limits};
 use record::{RunRecord, edge};
 use serde_json::Value;
-use std::collections::{BTreeMap, BTreeSet};
+use sorted::{SortedMap, SortedSet};
 
 /// The limits of the parts of a model that the chains of its run name; a large model has far more.
 pub fn written_limits(model: &Model, record: &RunRecord) -> Limits {
@@ -25,7 +25,7 @@ pub fn written_limits(model: &Model, record: &RunRecord) -> Limits {
     let chains = profiles
         .flat_map(|profile| &profile.chains)
         .chain(&record.causes.chains);
-    let mut named = BTreeSet::from_iter(
+    let mut named = SortedSet::from_iter(
         chains
             .flatten()
             .flat_map(|link| [edge::caller(&link.at), edge::callee(&link.at)]),
@@ -40,7 +40,7 @@ pub fn written_limits(model: &Model, record: &RunRecord) -> Limits {
         let value = effective_value(model, sources, &path);
         owners.push((path, places, value));
     };
-    let mut edges = BTreeMap::<_, BTreeSet<_>>::new();
+    let mut edges = SortedMap::<_, SortedSet<_>>::new();
     for site in call_sites(model) {
         let caller = site.caller.name(model).to_owned();
         if let Some(policy) = site.policy_in(model).filter(|_| named.contains(&*caller)) {

@@ -10,8 +10,9 @@ use super::evidence::view::{MAX_QUIET_WINDOWS, View};
 use super::evidence::witness::ranked;
 use super::incidents::{self, triggers::trigger};
 use clauses::Told;
-use itertools::{Itertools, chain};
+use itertools::chain;
 use record::RunRecord;
+use sorted::{Order, Ordered};
 use std::ops::Range;
 
 const MAX_TRIGGERS: usize = 2;
@@ -229,7 +230,7 @@ fn groups<'a>(record: &RunRecord, diagnosis: &'a Diagnosis) -> Vec<Group<'a>> {
             !incident.is_ordinary && !is_chance && (!is_of_warmup || !incident.triggers.is_empty())
         });
     // Failures give a story its time, unless they are a small part of its harm, or would hide why an SLO is missed.
-    let leads_first = told.sorted_by_key(|(_, incident)| {
+    let leads_first = told.ordered_by_key(|(_, incident)| {
         let is_outweighed = diagnosis.incidents.iter().any(|other| {
             let overlaps = (incident.span_s.zip(other.span_s))
                 .is_some_and(|([from, to], [start, end])| from < end && start < to);
@@ -273,7 +274,7 @@ fn groups<'a>(record: &RunRecord, diagnosis: &'a Diagnosis) -> Vec<Group<'a>> {
             .as_ref()
             .map(|windows| rounded(record, windows));
     }
-    groups.sort_by_key(|group| group.incidents.iter().map(|(position, _)| *position).min());
+    groups.order_by_key(|group| group.incidents.iter().map(|(position, _)| *position).min());
     groups
 }
 

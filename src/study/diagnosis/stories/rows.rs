@@ -12,6 +12,7 @@ use measure::key::Kind;
 use record::RunRecord;
 use record::columns::{Column, Scope};
 use record::profile::queue_of;
+use sorted::Ordered;
 
 const MAX_ROWS: usize = 4;
 /// The rows for the workloads with the main symptom. If more have it, the last row counts them together.
@@ -56,7 +57,7 @@ impl Comparison<'_> {
             telling.cloned().enumerate()
         });
         let of_factors = of_factors
-            .sorted_by_key(|(rank, _)| *rank)
+            .ordered_by_key(|(rank, _)| *rank)
             .map(|(_, gauge)| gauge);
         let others = chain(of_queues, of_factors).filter_map(|gauge| self.row(&gauge));
         rows.extend(others.unique_by(|row| row.words.clone()));
@@ -100,7 +101,7 @@ impl Comparison<'_> {
             let (row, is_clear) = self.harm(workload, symptom)?;
             is_clear.then_some(((has_slo(record, workload), row.added), row))
         });
-        let rows = rows.sorted_by(|(a, _), (b, _)| b.partial_cmp(a).expect("counts are numbers"));
+        let rows = rows.ordered_by(|(a, _), (b, _)| b.partial_cmp(a).expect("counts are numbers"));
         rows.map(|(_, row)| row).collect()
     }
 

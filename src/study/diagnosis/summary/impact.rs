@@ -6,7 +6,7 @@ use crate::evidence::view::{MAX_QUIET_WINDOWS, View, mean};
 use measure::observed::per;
 use record::edge;
 use record::{CauseCount, RunRecord, UNANSWERED};
-use std::collections::BTreeMap;
+use sorted::{Order, SortedMap};
 use std::ops::Range;
 
 /// A service or workload is affected from this share of failures on.
@@ -17,7 +17,7 @@ const ENOUGH: f64 = 20.0;
 /// The affected services and workloads, in the order in which that began.
 pub(super) fn affected(record: &RunRecord, range: &Range<usize>) -> Vec<Impact> {
     // By service: its requests and the failed ones among them, per second and window.
-    let mut all: BTreeMap<(bool, &str), Vec<(f64, f64)>> = BTreeMap::new();
+    let mut all: SortedMap<(bool, &str), Vec<(f64, f64)>> = SortedMap::new();
     let mut add = |name, succeeded: &[f64], failed: &[&Vec<f64>]| {
         let sums = all.entry(name).or_insert(vec![(0.0, 0.0); range.len()]);
         for (sum, w) in sums.iter_mut().zip(range.clone()) {
@@ -57,7 +57,7 @@ pub(super) fn affected(record: &RunRecord, range: &Range<usize>) -> Vec<Impact> 
         })
         .collect();
     // The sort is stable: what began in the same window is in the order of names, services first.
-    affected.sort_by(|a, b| a.from_s.total_cmp(&b.from_s));
+    affected.order_by(|a, b| a.from_s.total_cmp(&b.from_s));
     affected
 }
 

@@ -17,6 +17,7 @@ use super::evidence::view::MAX_QUIET_WINDOWS;
 use super::evidence::witness;
 use super::{stories, units};
 use record::{CauseCount, RunRecord};
+use sorted::Order;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
@@ -88,7 +89,7 @@ impl Explanation {
         let all = self.search.iter().flat_map(|it| &it.left_out);
         let own = all.filter(|it| it.is_cause.get(burst) == Some(&Some(is_cause)));
         let mut own = Vec::from_iter(own.map(|it| (it, it.failed[burst])));
-        own.sort_by_key(|it| it.1);
+        own.order_by_key(|it| it.1);
         own
     }
 

@@ -9,8 +9,8 @@ use crate::evidence::witness::{Witness, leading, ranked};
 use itertools::{Itertools, izip};
 use record::mechanism::Mechanism as M;
 use record::{Cause, CauseCount, CauseKind, DueKind, RunRecord};
+use sorted::{Ordered, SortedMap};
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
 
 /// The kind and the label of a root.
 type Key = (RootKind, String);
@@ -27,7 +27,7 @@ pub(super) fn count<'r, 'a>(
 ) -> Vec<Counted<'r, 'a>> {
     let own_keys = Vec::from_iter(witnesses.iter().map(|witness| key(record, witness)));
     let keys = first_causes(record, witnesses, &own_keys, is_burst);
-    let mut groups = BTreeMap::<_, (u64, Vec<_>)>::new();
+    let mut groups = SortedMap::<_, (u64, Vec<_>)>::new();
     for (&row, witness, key, own_key) in izip!(rows, witnesses, keys, own_keys) {
         let is_direct = key == own_key;
         let (direct, own) = groups.entry(key).or_default();
@@ -74,7 +74,7 @@ pub(super) fn count<'r, 'a>(
         };
         (root, own)
     });
-    Vec::from_iter(roots.sorted_by_key(|(root, _)| Reverse(root.failed)))
+    Vec::from_iter(roots.ordered_by_key(|(root, _)| Reverse(root.failed)))
 }
 
 /// Within a burst, load is counted under what came first: the event that has left it behind, or the overload that was there
@@ -87,7 +87,7 @@ fn first_causes(
 ) -> Vec<Key> {
     use RootKind as R;
     let all = || keys.iter().zip(witnesses);
-    let mut starts = BTreeMap::new();
+    let mut starts = SortedMap::new();
     for (key, witness) in all() {
         let start = starts.entry(key).or_insert(witness.window);
         *start = witness.window.min(*start);
@@ -175,7 +175,7 @@ fn key_of_mechanism(record: &RunRecord, witness: &Witness<'_>) -> Key {
 
 /// All chains, the most frequent first.
 pub(super) fn chains(record: &RunRecord, roots: &[Counted<'_, '_>]) -> Vec<ChainCount> {
-    let mut counts = BTreeMap::<_, u64>::new();
+    let mut counts = SortedMap::<_, u64>::new();
     for (root, (_, own)) in roots.iter().enumerate() {
         for (row, _) in own {
             *counts
@@ -185,7 +185,7 @@ pub(super) fn chains(record: &RunRecord, roots: &[Counted<'_, '_>]) -> Vec<Chain
     }
     let counts = counts
         .into_iter()
-        .sorted_by_key(|(_, failed)| Reverse(*failed));
+        .ordered_by_key(|(_, failed)| Reverse(*failed));
     let chains = counts.map(|((root, chain, workload, outcome), failed)| {
         let links = &record.causes.chains[chain as usize];
         ChainCount {

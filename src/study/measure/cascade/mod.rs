@@ -27,7 +27,7 @@ const MIN_AGE: Duration = Duration::from_millis(250);
 
 /// What `figures/cascade.rs` reports.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Cascade {
+pub struct Cascade {
     /// `None` if no fault ends early enough to tell.
     pub(crate) workloads: Vec<Option<Recovery>>,
     pub(crate) queues: Vec<Option<Recovery>>,

@@ -17,6 +17,7 @@ use cluster::{CauseCounts, ChainId, Chains, Detail, EdgeId, Link, Occurrences, R
 use model::FaultKind;
 use policy::Outcome;
 use record::{Cause, CauseCount, Causes, FaultSpan, UNANSWERED};
+use sorted::Order;
 use std::collections::BTreeMap;
 
 /// The maximum number of chains in a record; all rarer ones are counted together.
@@ -136,7 +137,7 @@ impl Combined<'_> {
         let total = |counts: &ChainCounts| -> u64 { counts.values().map(|n| n.count).sum() };
         let mut order: Vec<_> = pooled.chains.iter().collect();
         // The sort is stable: equal counts stay in the order of their links.
-        order.sort_by_key(|(_, counts)| core::cmp::Reverse(total(counts)));
+        order.order_by_key(|(_, counts)| core::cmp::Reverse(total(counts)));
         let listed = order.len().min(MAX_CHAINS);
         let mut chains: Vec<Vec<Cause>> = order[..listed]
             .iter()

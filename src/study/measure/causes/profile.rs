@@ -10,6 +10,7 @@ use cluster::{ChainId, Subject, World};
 use model::{Model, QuantileLimits};
 use record::ObjectiveRecord;
 use record::profile::{Fate, Population, Profile, ProfileRow};
+use sorted::Order;
 use stats::Histogram;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -210,7 +211,7 @@ impl Sums {
             population((all.0 - above.0, all.1 - above.1)),
         );
         let mut heaviest = Vec::from_iter(&self.weights);
-        heaviest.sort_by_cached_key(|(_, rows)| {
+        heaviest.order_by_cached_key(|(_, rows)| {
             Reverse(rows.values().map(|(samples, _)| samples).sum::<u64>())
         });
         let (mut chains, mut weights) = (Vec::new(), BTreeMap::<_, f64>::new());

@@ -7,7 +7,7 @@ use crate::observed::per;
 
 /// The batches of a service that began after the warm-up.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub(crate) struct Batches {
+pub struct Batches {
     count: u64,
     requests: u64,
     full: u64,

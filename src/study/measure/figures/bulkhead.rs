@@ -32,7 +32,7 @@ pub(crate) struct BulkheadCounts {
 
 /// The bulkheads of an edge, or a pool of connections, in one replication. Times are milliseconds.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(crate) struct Bulkhead {
+pub struct Bulkhead {
     pub(crate) utilization: Option<f64>,
     pub(crate) max: Option<f64>,
     pub(super) waited: u64,

@@ -19,7 +19,7 @@ const MIN_LIFE: f64 = 1.0 / 24.0;
 
 /// The busiest ones of one replication.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub(crate) struct Busiest {
+pub struct Busiest {
     /// By service.
     instances: BTreeMap<usize, Instance>,
     /// By queue.

@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 
 /// The instances of a service in one replication.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(crate) struct Census {
+pub struct Census {
     extremes: Option<CensusExtremes>,
     /// `None` if a drain has not finished.
     drain_ms: Option<f64>,

@@ -64,7 +64,7 @@ impl Delays {
 
 /// The discovery of a service in one replication.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(crate) struct Discovery {
+pub struct Discovery {
     counts: DiscoveryCounts,
     starts: Delays,
     stops: Delays,

@@ -16,20 +16,20 @@ use stats::Histogram;
 /// Counts the events in one group of replicas.
 #[derive(Clone, Debug, Default)]
 pub struct GroupRecorder {
-    counts: GroupCounts,
-    times: GroupTimes,
+    pub counts: GroupCounts,
+    pub times: GroupTimes,
     /// The start and end of the times without a leader, from the start of the run.
-    leaderless: Vec<(Instant, Instant)>,
+    pub leaderless: Vec<(Instant, Instant)>,
     pub since: Option<Instant>,
     /// When it last lost its leader.
-    lost_at: Instant,
+    pub lost_at: Instant,
     /// When an old primary last acknowledged a write, if it has since the last failover.
-    split_write_at: Option<Instant>,
+    pub split_write_at: Option<Instant>,
 }
 
 /// The number of events after the warm-up.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-struct GroupCounts {
+pub struct GroupCounts {
     elections: u64,
     split_votes: u64,
     buffered: u64,

@@ -38,7 +38,7 @@ impl LimitWindow {
 
 /// A limit in one replication.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(crate) struct Limit {
+pub struct Limit {
     mean: f64,
     min: f64,
     max: f64,

@@ -80,7 +80,7 @@ impl NodeUse {
 
 /// A node in one replication.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Node {
+pub struct Node {
     seconds: f64,
     size: NodeSize,
     used: NodeUse,

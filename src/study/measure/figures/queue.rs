@@ -23,52 +23,52 @@ use stats::{Backlog, Gauge, Histogram};
 pub struct QueueRecorder {
     /// The number of consumer groups.
     pub groups: u64,
-    backlog: Backlog,
-    counts: QueueCounts,
+    pub backlog: Backlog,
+    pub counts: QueueCounts,
     /// The times from the start of `publish` until the handler has finished.
-    times: Histogram,
+    pub times: Histogram,
     /// The ages of the messages that were not handled while they were followed.
-    ages: Histogram,
+    pub ages: Histogram,
     /// The ages at which messages were lost before they were handled.
-    never_handled: Histogram,
-    in_queue: u64,
+    pub never_handled: Histogram,
+    pub in_queue: u64,
     /// See [`cluster::World::truncated_messages`].
-    pub(crate) truncated: u64,
+    pub truncated: u64,
     /// Its [`delay_limits`].
-    limits: model::QuantileLimits,
+    pub limits: model::QuantileLimits,
     /// Whether its dead letters and expired messages go to another queue.
-    has_dead_letter_queue: bool,
+    pub has_dead_letter_queue: bool,
     /// Those that did, including those of the warm-up.
-    passed_on: u64,
+    pub passed_on: u64,
     /// The messages that came back, and can be lost again, including those of the warm-up.
-    replayed: u64,
+    pub replayed: u64,
     /// See [`cluster::World::messages_never_stored`].
-    pub(crate) never_stored: u64,
+    pub never_stored: u64,
     /// The delay with which they count.
     pub for_ever: Duration,
     /// The delay after which a message is lost work.
-    overdue_after: Duration,
+    pub overdue_after: Duration,
     /// See [`poll_limit`].
-    poll_limit: Option<f64>,
-    pub(crate) growth: Growth,
+    pub poll_limit: Option<f64>,
+    pub growth: Growth,
     /// With `polls`, the depth swings by whole batches, which can hide its growth.
-    unhandled_growth: Growth,
-    depth: Gauge,
+    pub unhandled_growth: Growth,
+    pub depth: Gauge,
     /// How the queue drains after its peak.
-    draining: Draining,
-    consumers: Consumers,
+    pub draining: Draining,
+    pub consumers: Consumers,
     /// With `polls`: the stored messages that no handler has finished, and how they drain.
-    unhandled: Option<(Gauge, Draining)>,
+    pub unhandled: Option<(Gauge, Draining)>,
     /// Up to the end of the warm-up.
-    depth_before: u128,
+    pub depth_before: u128,
     /// For all messages, including those published before the end of the warm-up.
-    totals: QueueTotals,
-    window: QueueTotals,
+    pub totals: QueueTotals,
+    pub window: QueueTotals,
 }
 
 /// The number of events.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-struct QueueCounts {
+pub struct QueueCounts {
     published: u64,
     refused: u64,
     delivered: u64,

@@ -16,7 +16,7 @@ pub struct StoreReads {
 
 /// The copies of a store in one replication.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(crate) struct Store {
+pub struct Store {
     reads: u64,
     stale: u64,
     behind: Option<Times>,

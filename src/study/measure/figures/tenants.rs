@@ -67,7 +67,7 @@ pub(crate) struct MessageRecorder(BTreeMap<(usize, usize), (Messages, Histogram)
 
 /// The messages of a workload in a queue, in one replication.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
-pub(crate) struct Messages {
+pub struct Messages {
     acknowledged: u64,
     lost: u64,
     in_queue: u64,

@@ -42,7 +42,7 @@ pub struct Criterion {
     pub objective: Objective,
     pub is_implied: bool,
     /// The position of its metric in a replication.
-    pub(super) at: usize,
+    pub at: usize,
 }
 
 impl Objectives {

@@ -2,6 +2,7 @@
 
 use super::compliance::ObjectiveVerdict;
 use record::{Doubt, Harm, Verdict};
+use sorted::Order;
 
 /// The margin of an objective of which nothing was measured because no request was answered.
 pub const WORST: f64 = -1e6;
@@ -137,7 +138,7 @@ impl Judgement {
             _ if it.is_idle() => 0.0,
             _ => it.margin,
         };
-        shown.sort_by(|a, b| order(a).total_cmp(&order(b)));
+        shown.order_by(|a, b| order(a).total_cmp(&order(b)));
         shown.into_iter().map(|it| it.one.clone()).collect()
     }
 }

@@ -9,6 +9,7 @@ use crate::windows::{QUANTILES, Windows, WorkloadWindow};
 use clock::{Duration, Instant};
 use cluster::{Counters, Latencies};
 use model::{Model, timeline};
+use sorted::Order;
 
 const SHORTEST: Duration = Duration::from_millis(50);
 /// Steps are as long as the windows of a run that has this many, and that lasts from the event until now.
@@ -65,7 +66,7 @@ impl StepRecorder {
             moments.extend(event.end.map(|end| (end, true)));
         }
         moments.retain(|(at, _)| *at <= schedule.end);
-        moments.sort_by(|a, b| b.cmp(a));
+        moments.order_by(|a, b| b.cmp(a));
         let marks = |workload| Marks {
             health: Health::of(model, workload),
             late: 0,

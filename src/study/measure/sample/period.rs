@@ -23,7 +23,7 @@ const ENDING_SHARE: f64 = 0.9;
 
 /// The requests of a workload in one replication, outside of its incidents.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(crate) struct Phases {
+pub struct Phases {
     /// Empty if a change stays, since the system is another one after it.
     before: Requests,
     after: Requests,

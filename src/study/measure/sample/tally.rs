@@ -11,6 +11,7 @@ use crate::within_run::is_steady;
 use clock::Duration;
 use model::{Model, WhenFull};
 use policy::config::LayerConfig;
+use sorted::Order;
 use stats::{Histogram, Interval, Transient};
 use std::collections::{BTreeMap, BTreeSet};
 use std::mem::take;
@@ -158,7 +159,7 @@ impl Tally {
                 fault.strikes.add(&strikes.copied().unwrap_or_default());
             }
         }
-        self.phases.sort();
+        self.phases.order();
         self.unseen_share = unseen_share(&self.recurring, self.measured);
     }
 
@@ -186,7 +187,7 @@ impl Tally {
         self.add_transients(&other.transients);
         self.timeline.merge(&other.timeline);
         self.phases.extend(other.phases);
-        self.phases.sort();
+        self.phases.order();
         for (mine, theirs) in self.spells.iter_mut().zip(other.spells) {
             *mine = mine.max(theirs);
         }

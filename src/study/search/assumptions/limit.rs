@@ -11,6 +11,7 @@ use measure::key::Figure;
 use measure::wanted::Wanted;
 use model::{Assumption, Model, parse_quantity};
 use record::bottleneck::Bottleneck;
+use sorted::{Order, Ordered};
 use std::collections::BTreeMap;
 use trials::bench::ModelBench;
 use trials::conditions::{Conditions, LoadLevel};
@@ -141,7 +142,7 @@ impl<'a> Limits<'a> {
         let (mut done, mut effects) = (BTreeMap::new(), Vec::new());
         for (at, assumption) in runner
             .varied()
-            .sorted_by_cached_key(|(_, assumption)| rank(assumption))
+            .ordered_by_cached_key(|(_, assumption)| rank(assumption))
         {
             let ends = assumption.ends().into_iter();
             let alone = Vec::from_iter(ends.map(|end| vec![(at, end.to_owned())]));
@@ -305,7 +306,7 @@ fn measure(
         .filter_map(|workload| variant.mean(Figure::Issued.of(workload)))
         .sum();
     let (mut used, seconds) = (resources(&variant), variant.measured_seconds());
-    used.sort_by(|a, b| a.busy.total_cmp(&b.busy));
+    used.order_by(|a, b| a.busy.total_cmp(&b.busy));
     let busiest = used
         .iter()
         .rev()

@@ -31,6 +31,7 @@ pub use verdicts::set_assumptions;
 
 use model::{Alternatives, Assumption, Loaded, Model, Set, Template};
 use screen::Screened;
+use sorted::Order;
 use trials::progress::Progress;
 use tried::{Measure, Tried};
 
@@ -136,7 +137,7 @@ impl Question<'_> {
         let mut values: Vec<AssumedValue> = (0..self.assumptions.len())
             .map(|at| self.value(at, &screened, &tried))
             .collect();
-        values.sort_by(|a, b| b.influence.total_cmp(&a.influence));
+        values.order_by(|a, b| b.influence.total_cmp(&a.influence));
         Ranges {
             incomplete: tried.incomplete(),
             models: tried.count(),

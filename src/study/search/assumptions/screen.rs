@@ -6,9 +6,8 @@
 
 use super::is_about_restart;
 use super::tried::{Point, Tried, joined, least};
-use itertools::Itertools;
 use model::{Alternatives, Assumption};
-use std::collections::BTreeSet;
+use sorted::{Order, Ordered, SortedSet};
 
 /// The share of the work for the first groups, and the share that halving them leaves for corners and thresholds.
 const FIRST: f64 = 0.45;
@@ -27,7 +26,7 @@ pub(super) struct Screened {
     /// Values that matter, alone or only together.
     pub(super) effects: Vec<Point>,
     /// The assumptions whose influence is known.
-    pub(super) settled: BTreeSet<usize>,
+    pub(super) settled: SortedSet<usize>,
 }
 
 /// The low ends, the high ends, the first alternatives, the second ones, and so on.
@@ -102,11 +101,11 @@ pub(super) fn screen(tried: &mut Tried<'_>) -> Screened {
     }
     let is_open = |part: &&Point| !tried.has_figures(part) || part.len() > 1 && tried.matters(part);
     let open = parts.iter().filter(is_open).flatten();
-    let open = BTreeSet::from_iter(open.map(|one| one.0));
+    let open = SortedSet::from_iter(open.map(|one| one.0));
     let (matter, harmless): (Vec<Point>, Vec<Point>) =
         parts.iter().cloned().partition(|part| tried.matters(part));
     let mut effects: Vec<Point> = matter.into_iter().filter(|part| part.len() == 1).collect();
-    let harmless: BTreeSet<_> = harmless.into_iter().flatten().collect();
+    let harmless: SortedSet<_> = harmless.into_iter().flatten().collect();
     let mixed = mixed(&families, question.assumptions.len());
     for mut corner in all_together(&families).into_iter().chain(mixed) {
         // A set that is known to matter would hide others, and be found again.
@@ -171,7 +170,7 @@ pub(super) fn corners(screened: &Screened, tried: &mut Tried<'_>) {
         let [down, up] = [range.low, range.high].map(|end| figure.change(range.value, end));
         (range.low != range.high).then(|| (at, down.unwrap_or(0.0) + up.unwrap_or(0.0)))
     });
-    let widths = widths.sorted_by(|a, b| b.1.total_cmp(&a.1));
+    let widths = widths.ordered_by(|a, b| b.1.total_cmp(&a.1));
     // Half of what is left is kept for thresholds.
     let has_claims = !question.claims.is_empty();
     let kept = if has_claims { tried.room() / 2 } else { 0 };
@@ -203,7 +202,7 @@ fn push(
         (by > 0.0).then_some((by, part))
     });
     let mut pushes: Vec<(f64, &Point)> = pushes.collect();
-    pushes.sort_by(|a, b| b.0.total_cmp(&a.0));
+    pushes.order_by(|a, b| b.0.total_cmp(&a.0));
     let corner = loop {
         let corner = (pushes.iter()).fold(Point::new(), |corner, (_, part)| joined(&corner, part));
         // If values exclude each other, the weaker ones go.

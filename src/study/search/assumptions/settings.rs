@@ -15,7 +15,7 @@ use measure::wanted::Wanted;
 use model::{Assumption, Model, Occurrence, Set};
 use record::RunRecord;
 use record::replication::contributions;
-use std::collections::{BTreeMap, BTreeSet};
+use sorted::{SortedMap, SortedSet};
 use trials::bench::ModelBench;
 use trials::conditions::Conditions;
 use trials::effort::Effort;
@@ -183,7 +183,8 @@ impl<'a> Asked<'a> {
         replications: u32,
         progress: &Progress,
     ) -> Option<Measured> {
-        let wanted = BTreeSet::from_iter(self.figures.iter().map(|figure| &*figure.subject.metric));
+        let wanted =
+            SortedSet::from_iter(self.figures.iter().map(|figure| &*figure.subject.metric));
         let metrics = Wanted::USERS.and(wanted.iter().copied());
         let bench = ModelBench::for_models(self.seed, progress).measuring(metrics);
         let mut outcomes = Vec::new();
@@ -260,14 +261,14 @@ fn margin(objective: &Objective, value: Option<f64>) -> Option<f64> {
 
 /// The figures of one setting, by the names of their metrics.
 struct Runs {
-    readings: BTreeMap<String, Reading>,
+    readings: SortedMap<String, Reading>,
     /// Each with its value over its period, if that is not the value of the runs.
-    objectives: BTreeMap<String, (Objective, Option<f64>)>,
+    objectives: SortedMap<String, (Objective, Option<f64>)>,
     events: u64,
 }
 
 impl Runs {
-    fn of(variant: &Variant<'_>, wanted: &BTreeSet<&str>) -> Self {
+    fn of(variant: &Variant<'_>, wanted: &SortedSet<&str>) -> Self {
         let (metrics, sample) = (variant.keyed(), variant.sample());
         let wanted = (0..metrics.len()).filter(|at| wanted.contains(&*metrics[*at].name));
         let reading = |at: usize| Reading {

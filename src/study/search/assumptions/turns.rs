@@ -4,6 +4,7 @@ use super::tried::{Point, Tried, joined, least};
 use super::{Claim, Dependence, Threshold};
 use itertools::Itertools;
 use model::{Alternatives, Assumption, Dimension, parse_quantity};
+use sorted::Order;
 use trials::quantity::{number, significant, written};
 use trials::threshold::{self, Scale, side};
 
@@ -38,7 +39,7 @@ fn deciding(claim: &Claim, tried: &mut Tried<'_>) -> Vec<Point> {
         let value = tried.value(point, claim.figure);
         value.map_or(f64::INFINITY, |value| (value - base).abs())
     };
-    turning.sort_by(|a, b| (a.len().cmp(&b.len())).then(strength(b).total_cmp(&strength(a))));
+    turning.order_by(|a, b| (a.len().cmp(&b.len())).then(strength(b).total_cmp(&strength(a))));
     let alone = turning.iter().filter(|point| point.len() == 1);
     let alone = Vec::from_iter(alone.unique_by(|point| point[0].0).cloned());
     let turns = |tried: &Tried<'_>, part: &Point| tried.turns(part, claim);

@@ -9,7 +9,7 @@ use model::{MessageQueue, Model, Scheduling, Service, Sharing};
 use policy::config::{AdmissionLayer, RateAlgorithm};
 use record::bottleneck::{Bottleneck, Limit, Resource};
 use record::edge;
-use std::collections::BTreeMap;
+use sorted::SortedMap;
 use trials::pilot::fixed_warmup;
 use trials::variant::Variant;
 
@@ -39,7 +39,7 @@ impl Usage {
 
 /// The busiest node of each zone that has cores.
 fn busiest_nodes(model: &Model, variant: &Variant<'_>) -> Vec<Bottleneck> {
-    let mut busiest = BTreeMap::new();
+    let mut busiest = SortedMap::new();
     for node in model.limited_nodes() {
         if let Some(busy) =
             variant.mean(Kind::Node.key(&model.node_name(node), Figure::Utilization))

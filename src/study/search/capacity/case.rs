@@ -15,6 +15,7 @@ use measure::objectives::{Judged, Verdict};
 use model::Model;
 use record::error::StudyError;
 use record::replication::violations;
+use sorted::Order;
 use trials::threshold::bracket;
 
 /// The curve extends to this multiple of the capacity.
@@ -55,7 +56,7 @@ impl Search<'_> {
         self.expect_runs(0);
         self.tested
             .retain(|point| !point.outcome.variant.runs.is_empty());
-        self.tested.sort_by(|a, b| a.load.total_cmp(&b.load));
+        self.tested.order_by(|a, b| a.load.total_cmp(&b.load));
         match result {
             Err(StudyError::Stopped) if !self.tested.is_empty() => Ok(self.found(false)),
             other => other.map(|()| self.found(true)),

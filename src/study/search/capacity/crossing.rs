@@ -2,7 +2,7 @@
 //!
 //! The estimate only determines which load is tested next.
 
-use itertools::Itertools;
+use sorted::Ordered;
 
 /// The result of the worst objective at one load.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -110,7 +110,7 @@ const NEAR: f64 = 0.5;
 
 fn pooled(readings: &[Reading]) -> Vec<Block> {
     let mut blocks: Vec<Block> = Vec::new();
-    for reading in readings.iter().sorted_by(|a, b| a.load.total_cmp(&b.load)) {
+    for reading in readings.iter().ordered_by(|a, b| a.load.total_cmp(&b.load)) {
         let mut block = Block::of(reading);
         while let Some(last) =
             blocks.pop_if(|last| last.balance < block.balance || last.load == block.load)

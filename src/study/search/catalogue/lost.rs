@@ -2,7 +2,7 @@
 
 use model::Model;
 use record::keywords;
-use std::collections::BTreeMap;
+use sorted::{Order, SortedMap};
 use trials::loss::Loss;
 
 keywords! {
@@ -18,7 +18,7 @@ keywords! {
 }
 
 /// The zone of a place, and the number of instances that each service has there.
-type Content = (usize, BTreeMap<usize, u32>);
+type Content = (usize, SortedMap<usize, u32>);
 
 impl Survive {
     /// The losses that a model has to survive, the hardest first.
@@ -36,7 +36,7 @@ impl Survive {
             of_service.fold(0.0, f64::max)
         };
         let mut places = distinct(&frozen, places(&frozen, self));
-        places.sort_by(|a, b| load(&b.1).total_cmp(&load(&a.1)));
+        places.order_by(|a, b| load(&b.1).total_cmp(&load(&a.1)));
         let all = places
             .into_iter()
             .map(|(name, _)| Loss::of(self.name(), name));
@@ -45,8 +45,8 @@ impl Survive {
 }
 
 /// The places of a kind that have instances, by their names.
-fn places(model: &Model, kind: Survive) -> BTreeMap<String, Content> {
-    let mut places: BTreeMap<String, Content> = BTreeMap::new();
+fn places(model: &Model, kind: Survive) -> SortedMap<String, Content> {
+    let mut places: SortedMap<String, Content> = SortedMap::new();
     for (service, instances) in model.places().into_iter().enumerate() {
         for (number, (zone, node)) in instances.into_iter().flatten().enumerate() {
             let name = match kind {
@@ -54,7 +54,7 @@ fn places(model: &Model, kind: Survive) -> BTreeMap<String, Content> {
                 Survive::Node => format!("{}-{}", model.zones[zone].name, node + 1),
                 Survive::Zone => model.zones[zone].name.clone(),
             };
-            let (_, counts) = places.entry(name).or_insert((zone, BTreeMap::new()));
+            let (_, counts) = places.entry(name).or_insert((zone, SortedMap::new()));
             *counts.entry(service).or_default() += 1;
         }
     }
@@ -63,7 +63,7 @@ fn places(model: &Model, kind: Survive) -> BTreeMap<String, Content> {
 
 /// Leaves out a place if another of its zone has at least as many instances of each service. Replicas have roles, so
 /// their places all stay.
-fn distinct(model: &Model, places: BTreeMap<String, Content>) -> Vec<(String, Content)> {
+fn distinct(model: &Model, places: SortedMap<String, Content>) -> Vec<(String, Content)> {
     let covers = |(zone, more): &Content, (own_zone, own): &Content| {
         let has = |(service, count): (&usize, &u32)| {
             more.get(service) >= Some(count) && !model.services[*service].has_leader()

@@ -3,7 +3,7 @@
 use super::{Entry, Hit, Kind};
 use model::{Model, ServiceId, Sharing};
 use policy::config::BalancerConfig;
-use std::collections::BTreeMap;
+use sorted::{Order, SortedMap};
 
 /// Zones count as alike if a message between them takes at most so many nanoseconds more, and is lost no more often.
 const NEAR: f64 = 2e6;
@@ -27,7 +27,7 @@ impl Mirrors {
         let (places, zones_differ) = (model.places(), zones_differ(model));
         let alike = Vec::from_iter((0..model.services.len()).map(|at| are_alike(model, at)));
         // Instances on nodes with a size are alike only among the same neighbours.
-        let mut nodes = BTreeMap::from_iter(model.limited_nodes().map(|node| {
+        let mut nodes = SortedMap::from_iter(model.limited_nodes().map(|node| {
             let size = model.zones[node.0].node_size;
             let cores = size.cores.unwrap_or(0.0).to_bits();
             (node, mix(cores, size.memory.unwrap_or(0)))
@@ -39,7 +39,7 @@ impl Mirrors {
                     .and_modify(|it| *it = mix(*it, service as u64));
             }
         }
-        let mut effects = BTreeMap::new();
+        let mut effects = SortedMap::new();
         let numbers = |hit: &Hit| match *hit {
             Hit::Workload(at) => (mix(0, at as u64), mix(0, at as u64)),
             Hit::Instance(at, number) => {
@@ -77,7 +77,7 @@ impl Mirrors {
                 all.push((*own, *shared, entry.kind, entry.effect));
             }
         }
-        all.sort_unstable();
+        all.order();
         all.dedup_by(|a, b| a == b && is_down(a.2));
         for effects in all.chunk_by(|a, b| a.0 == b.0) {
             let (own, shared, first, _) = effects[0];

@@ -33,7 +33,7 @@ use model::{Discovery, Loaded, Model, Place, ServiceId, Source, Strategy, Worklo
 use places::{groups, inside, instances};
 use rates::stated;
 use serde_json::{Value, json};
-use std::collections::BTreeMap;
+use sorted::SortedMap;
 use trials::scales;
 
 /// The entries of the `wanted` kinds and scopes. Those that are the same, such as a zone and its only node, are one.
@@ -42,7 +42,7 @@ pub(crate) fn catalogue(
     wanted: &dyn Fn(Kind, Option<Scope>) -> bool,
 ) -> Vec<Entry> {
     let implied = [failures, surges, failovers, deployments].map(|list| list(loaded));
-    let (mut entries, mut positions) = (Vec::<Entry>::new(), BTreeMap::new());
+    let (mut entries, mut positions) = (Vec::<Entry>::new(), SortedMap::new());
     for entry in implied.into_iter().flatten() {
         if !wanted(entry.kind, entry.scope) {
             continue;

@@ -4,7 +4,7 @@ use super::entry::{Hit, Scope};
 use itertools::Itertools;
 use model::{Model, Part, Place, ServiceId, call_sites};
 use serde_json::{Map, Value};
-use std::collections::BTreeSet;
+use sorted::SortedSet;
 
 /// Places of one scope, and their service if they have one.
 pub(super) type Group = (Scope, Option<ServiceId>, Vec<Place>);
@@ -18,7 +18,7 @@ pub(super) fn groups(model: &Model) -> Vec<Group> {
         groups.push((Scope::Instance, Some(service), places.collect()));
     }
     let used = places.iter().flatten().flatten().copied();
-    let nodes = BTreeSet::from_iter(used.filter(|(zone, _)| model.zones[*zone].nodes.is_some()));
+    let nodes = SortedSet::from_iter(used.filter(|(zone, _)| model.zones[*zone].nodes.is_some()));
     let zones = nodes.iter().map(|(zone, _)| Place::Zone(*zone)).dedup();
     groups.push((Scope::Zone, None, zones.collect()));
     let nodes = nodes.iter().map(|(zone, node)| Place::Node(*zone, *node));

@@ -2,6 +2,7 @@
 
 use itertools::Itertools;
 use serde_json::Value;
+use sorted::Ordered;
 
 /// Keys that come before the others.
 const FIRST: [&str; 7] = [
@@ -16,7 +17,7 @@ pub(crate) fn yaml(value: &Value) -> String {
         Value::Object(keys) => {
             let keys = keys
                 .iter()
-                .sorted_by_key(|(key, _)| !FIRST.contains(&key.as_str()));
+                .ordered_by_key(|(key, _)| !FIRST.contains(&key.as_str()));
             let mut keys = keys.map(|(key, value)| format!("{}: {}", word(key), yaml(value)));
             format!("{{{}}}", keys.join(", "))
         }

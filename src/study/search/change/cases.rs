@@ -6,7 +6,7 @@ use crate::catalogue::{
     dependencies, double_load, faults_of_instance, faults_of_service, incoming_calls,
 };
 use model::{Model, Part, Place, Scenario, ServiceId, Set};
-use std::collections::BTreeMap;
+use sorted::{Order, SortedMap};
 use trials::times::Times;
 
 /// So many faults of changed services are run however long that takes.
@@ -65,7 +65,7 @@ pub(super) fn cases(versions: &[Version<'_>; 2], scenarios: &[Scenario]) -> Vec<
         case.moved = machines.map(|scope| ((scope, entry.kind), count));
         staged_faults.push(((!is_main, is_unchanged, longest), case));
     }
-    staged_faults.sort_by_key(|(order, _)| *order);
+    staged_faults.order_by_key(|(order, _)| *order);
     for (at, ((_, is_unchanged, _), mut case)) in staged_faults.into_iter().enumerate() {
         case.is_required = !is_unchanged && at < REQUIRED;
         cases.push(case);
@@ -158,7 +158,7 @@ fn distinct(models: [&Model; 2], faults: Vec<Fault>) -> Vec<(Fault, u32)> {
         let shape = |it: &Fault| it[side].as_ref().and_then(|_| next());
         Vec::from_iter(faults.iter().map(shape))
     });
-    let (mut kept, mut firsts) = (Vec::<(Fault, u32)>::new(), BTreeMap::new());
+    let (mut kept, mut firsts) = (Vec::<(Fault, u32)>::new(), SortedMap::new());
     for (at, fault) in faults.into_iter().enumerate() {
         // Nodes and zones are added up if instances have moved, so they are kept apart from what else hits the same.
         let machines = fault[1].as_ref().filter(|it| it.service.is_none());

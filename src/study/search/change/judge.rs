@@ -11,7 +11,7 @@ use measure::metrics::{Metric, Unit};
 use measure::objectives::Harm;
 use measure::observed::per;
 use model::{LatencyQuantile, MessageQueue, Model};
-use std::collections::BTreeMap;
+use sorted::{Order, SortedMap};
 use trials::difference::Difference;
 use trials::regression::{Judge, Rules, Shift};
 use trials::variant::Variant;
@@ -35,7 +35,7 @@ pub(super) fn figures(both: [&Variant<'_>; 2], rules: Rules) -> (Vec<ChangedFigu
     let [old, new] = both.map(|variant| workloads(&variant.model));
     let pairs = new.iter().zip(counterparts(&old, &new));
     let renamed =
-        BTreeMap::from_iter(pairs.filter_map(|(name, before)| Some((*name, old[before?]))));
+        SortedMap::from_iter(pairs.filter_map(|(name, before)| Some((*name, old[before?]))));
     for (name, before) in &renamed {
         found.workload(
             [before, name].map(|name| Kind::Workload.key(name, Figure::Availability)),
@@ -90,7 +90,7 @@ pub(super) fn figures(both: [&Variant<'_>; 2], rules: Rules) -> (Vec<ChangedFigu
             found.times([key; 2], Figure::Completion, f64::INFINITY);
         }
     }
-    found.figures.sort_by(ChangedFigure::order);
+    found.figures.order_by(ChangedFigure::order);
     (found.figures, found.left_out)
 }
 

@@ -18,7 +18,7 @@ use itertools::Itertools;
 use judge::{LeftOut, figures, not_judged, unknown};
 use measure::wanted::Wanted;
 use model::{Loaded, Scenario, Set, Template};
-use std::collections::BTreeMap;
+use sorted::{Order, Ordered, SortedMap};
 use trials::bench::Bench;
 use trials::changed::changed_values;
 use trials::conditions::Conditions;
@@ -265,7 +265,7 @@ impl<'a> Study<'a> {
 
     /// When instances move, a node loses what another gains. Only the sum over all nodes, or all zones, is a change.
     fn offset(&mut self) {
-        let mut sums = BTreeMap::new();
+        let mut sums = SortedMap::new();
         for tried in &self.tried {
             let Some((class, count)) = tried.case.moved else {
                 continue;
@@ -292,7 +292,7 @@ impl<'a> Study<'a> {
                     (one.outcome, is_any) = (ChangeOutcome::Same, true);
                 }
             }
-            tried.figures.sort_by(ChangedFigure::order);
+            tried.figures.order_by(ChangedFigure::order);
         }
         let moved = "instances have moved: what one node or zone loses and another gains counts as the same";
         self.warnings.extend(is_any.then(|| moved.to_owned()));
@@ -300,7 +300,7 @@ impl<'a> Study<'a> {
 
     /// What the models do not allow to judge, and the figures that were left out of cases.
     fn left_out(&self) -> Vec<String> {
-        let metrics = self.tried.iter().flat_map(|it| &it.left_out).sorted();
+        let metrics = self.tried.iter().flat_map(|it| &it.left_out).ordered();
         let mut lines = unknown(self.versions.map(|it| &it.loaded.model));
         lines.extend(metrics.dedup_with_count().map(|(count, (metric, why))| {
             format!("`{metric}` in {count} of {} cases: {why}", self.tried.len())
@@ -313,7 +313,7 @@ impl<'a> Study<'a> {
             (Some(a), Some(b)) => a.order(b),
             _ => (a.outcome(), b.figures.len()).cmp(&(b.outcome(), a.figures.len())),
         };
-        self.tried.sort_by(order);
+        self.tried.order_by(order);
     }
 
     /// Runs the case that decides with the ends of each assumed value. If all are the same, that is the overload.

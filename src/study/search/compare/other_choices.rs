@@ -12,7 +12,7 @@ use clock::Duration;
 use itertools::{Itertools, chain};
 use measure::wanted::Wanted;
 use model::{Assumption, Set};
-use std::collections::BTreeSet;
+use sorted::{Order, Ordered, SortedSet};
 use trials::bench::ModelBench;
 use trials::conditions::Conditions;
 use trials::effort::Effort;
@@ -123,12 +123,12 @@ impl Search<'_> {
         let leads = Vec::from_iter(leads.flatten());
         let are_all_tried = leads.len() == candidates.len();
         let leads = leads.into_iter().flatten();
-        let mut leads = Vec::from_iter(leads.sorted_by(|a, b| a.size.total_cmp(&b.size)));
+        let mut leads = Vec::from_iter(leads.ordered_by(|a, b| a.size.total_cmp(&b.size)));
         // The few runs may be wrong about the assumed values, too.
         let is_smaller = |lead: &Lead| lead.size < assumed.size - UNNOTICED;
         leads.retain(|lead| is_smaller(lead) || lead.is_lost && !assumed.is_lost);
         let (mut lost, smaller): (Vec<_>, Vec<_>) = leads.into_iter().partition(|it| it.is_lost);
-        lost.sort_by_key(|lead| lead.values.len());
+        lost.order_by_key(|lead| lead.values.len());
         lost.extend(self.added_up(smaller));
         (lost, are_all_tried)
     }
@@ -154,8 +154,8 @@ impl Search<'_> {
         let ranges = rows.flat_map(|row| &row.comparison.assumptions);
         let values = ranges.flat_map(|it| &it.values);
         let values = values.filter(|value| value.effect.is_some() || !value.tried);
-        let (mut candidates, mut seen) = (Vec::new(), BTreeSet::new());
-        for value in values.sorted_by(|a, b| b.influence.total_cmp(&a.influence)) {
+        let (mut candidates, mut seen) = (Vec::new(), SortedSet::new());
+        for value in values.ordered_by(|a, b| b.influence.total_cmp(&a.influence)) {
             let mut all = self.assumed.iter().flatten().flat_map(Assumed::assumptions);
             if seen.insert(value.path.clone())
                 && let Some(assumption) = all.find(|it| it.first_path() == value.path)
@@ -256,5 +256,5 @@ fn together(value: &AssumedValue) -> Option<Vec<Set>> {
     let effect = value.effect.as_ref().filter(|it| !it.with.is_empty())?;
     let with = effect.with.iter().filter_map(|set| set.parse().ok());
     let all = chain([Set::new(&value.path, &effect.at)], with);
-    Some(Vec::from_iter(all.sorted_by_key(Set::to_string)))
+    Some(Vec::from_iter(all.ordered_by_key(Set::to_string)))
 }

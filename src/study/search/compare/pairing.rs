@@ -10,6 +10,7 @@ use measure::metrics::{Metric, find_metric, require_metric};
 use model::LatencyQuantile::{P50, P99};
 use record::error::StudyError;
 use record::replication::{ReplicationResult, summary};
+use sorted::Order;
 
 /// The most calls between services whose attempts are compared by default.
 const MAX_CALLS: usize = 3;
@@ -156,7 +157,7 @@ pub(super) fn keep_repeated(pairings: &mut Vec<Pairing>, done: &[&[ReplicationRe
         .filter(|pairing| pairing.is_optional && !is_cost(&pairing.metric));
     let mut repeated: Vec<(f64, usize)> = optional.map(|p| (attempts(p), p.here)).collect();
     repeated.retain(|(attempts, _)| *attempts > 1.0);
-    repeated.sort_by(|a, b| b.0.total_cmp(&a.0));
+    repeated.order_by(|a, b| b.0.total_cmp(&a.0));
     let mut kept = Vec::from_iter(repeated.iter().map(|it| it.1).unique().take(MAX_CALLS));
     let occurs = |pairing: &&Pairing| {
         let figure = pairing.metric.key().figure;

@@ -16,6 +16,7 @@ use model::{Loaded, Set};
 use record::error::StudyError;
 use record::limits::Origin;
 use record::{RunRecord, edge};
+use sorted::Order;
 use std::cmp::Ordering;
 use trials::baseline::Baseline;
 use trials::bench::Bench;
@@ -92,7 +93,7 @@ pub(super) fn suspects(search: &mut Search<'_>) -> Result<Vec<Found>, StudyError
             it.outcome.loss,
         )
     };
-    all.sort_by(|a, b| {
+    all.order_by(|a, b| {
         let by_degree = degree(a).partial_cmp(&degree(b)).unwrap_or(Ordering::Equal);
         class(a).cmp(&class(b)).then(by_degree)
     });
@@ -156,7 +157,7 @@ pub(super) fn name_settings(
     });
     // A setting that only trades the harm for another one is less likely to have caused it.
     let has_free = reruns.iter().any(|it| it.has_price == Some(false));
-    reruns.sort_by_key(|it| {
+    reruns.order_by_key(|it| {
         let is_worse = has_free && it.has_price == Some(true);
         (
             !it.has_row,

@@ -5,7 +5,7 @@ use super::changes::Recipe;
 use crate::is_within;
 use diagnosis::Effort;
 use itertools::Itertools;
-use std::collections::BTreeMap;
+use sorted::SortedMap;
 use std::sync::Arc;
 
 /// One lever is moved at all places together that have this share of its highest relevance.
@@ -22,7 +22,7 @@ pub(super) struct Candidate {
 /// One kind of change at all places that have a lead for it, as an outage of a node hits many services alike. Lost instances must
 /// be noticed at every hop of a request, so that is changed everywhere.
 pub(super) fn bundles(singles: &[Candidate]) -> Vec<Candidate> {
-    let mut kinds = BTreeMap::<_, Vec<_>>::new();
+    let mut kinds = SortedMap::<_, Vec<_>>::new();
     for single in singles {
         let lever = &single.levers[0];
         let word = matches!(lever.id, Id::Set(_)).then(|| &lever.rungs[0].words);

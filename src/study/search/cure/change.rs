@@ -6,6 +6,7 @@ use diagnosis::Effort;
 use itertools::Itertools;
 use model::Set;
 use record::advice::{Advice, Fix};
+use sorted::Ordered;
 use std::fmt;
 use std::mem::{Discriminant, discriminant};
 use std::sync::Arc;
@@ -355,7 +356,7 @@ impl Change {
     pub(crate) fn kind(&self) -> Vec<&str> {
         self.levers()
             .map(|lever| lever.id.block())
-            .sorted()
+            .ordered()
             .dedup()
             .collect()
     }
@@ -386,7 +387,7 @@ impl Change {
             let subjects = listed(
                 steps
                     .map(|step| step.lever.subject.clone())
-                    .sorted()
+                    .ordered()
                     .collect(),
             );
             let parts = [&*words[0], &subjects, &words[1]];
@@ -415,7 +416,7 @@ impl Change {
     pub(super) fn caveats(&self) -> impl Iterator<Item = Caveat> {
         let caveats = self.levers().flat_map(|lever| lever.caveats.clone());
         caveats
-            .sorted()
+            .ordered()
             .dedup()
             .coalesce(|first, next| match (first, next) {
                 (Caveat::Unknown(fact, names), Caveat::Unknown(same, more)) if fact == same => Ok(

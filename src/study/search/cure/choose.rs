@@ -4,6 +4,7 @@ use super::change::Change;
 use super::other_faults::FaultPrice;
 use itertools::Itertools;
 use record::error::StudyError;
+use sorted::Order;
 use trials::bench::OVERHEAD;
 use trials::ranking::{Lead, RankInput, Ranks, contenders};
 use trials::stress::{Row, StressTest, of_slos};
@@ -131,7 +132,7 @@ pub(super) fn choose<'a, T>(
             .filter(|(at, _)| group.contains(at));
         result = test.extend(open.map(|(_, finalist)| &mut finalist.row), runs);
     }
-    finalists.sort_by_key(|finalist| finalist.place);
+    finalists.order_by_key(|finalist| finalist.place);
     for mut at in 1..finalists.len() {
         while at > 0 && finalists[at].is_smaller_tie(&finalists[at - 1]) {
             finalists.swap(at, at - 1);

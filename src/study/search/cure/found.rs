@@ -4,6 +4,7 @@ use super::change::{Change, Lever, Standing};
 use super::estimate;
 use super::ladder::HELPS;
 use itertools::Itertools;
+use sorted::Ordered;
 use trials::quantity::significant;
 
 /// What each halving of the harm is worth in a change that is not enough, as a burden. It is chosen, not measured.
@@ -118,7 +119,7 @@ pub(super) fn bases(found: &[Found], harm: f64, count: usize) -> Vec<Found> {
         .filter(is_free_resource)
         .min_by(|a, b| a.irrelevance.total_cmp(&b.irrelevance));
     // Changes that leave the same harm probably work in the same way.
-    let best = helpful.into_iter().sorted_by(|a, b| a.order(b));
+    let best = helpful.into_iter().ordered_by(|a, b| a.order(b));
     let best = best.unique_by(|found| significant(found.outcome.harm, 2).to_bits());
     let best = best.take(count.saturating_sub(resource.iter().len()).max(1));
     best.chain(resource).take(count).cloned().collect()

@@ -1,7 +1,7 @@
 //! Finds the most modest amount of a lever that works, in a few runs.
 
 use record::error::StudyError;
-use std::collections::BTreeMap;
+use sorted::SortedMap;
 use trials::threshold::{Scale, Threshold, side};
 
 /// An amount helps if it leaves less than this share of the harm.
@@ -12,7 +12,7 @@ const BETTER: f64 = 0.9;
 /// The rungs of a lever, the most modest first, and the harm that is left at those that were tried.
 pub struct Ladder<F> {
     harm_at: F,
-    harms: BTreeMap<usize, f64>,
+    harms: SortedMap<usize, f64>,
 }
 
 impl<F: FnMut(usize) -> Result<f64, StudyError>> Ladder<F> {
@@ -20,7 +20,7 @@ impl<F: FnMut(usize) -> Result<f64, StudyError>> Ladder<F> {
     pub fn new(harm_at: F) -> Self {
         Self {
             harm_at,
-            harms: BTreeMap::new(),
+            harms: SortedMap::new(),
         }
     }
 

@@ -12,7 +12,7 @@ use measure::exhausted::SATURATED;
 use record::bottleneck::{Bottleneck, Limit, Resource};
 use record::mechanism::Mechanism;
 use record::{RunRecord, edge};
-use std::collections::{BTreeMap, BTreeSet};
+use sorted::{Ordered, SortedMap, SortedSet};
 
 /// Against the first root cause of an incident: the weight of what has made it worse, and of its trigger.
 const SECONDARY_WEIGHT: f64 = 0.8;
@@ -31,15 +31,15 @@ const OTHER_BLOCK_SHARE: f64 = 0.3;
 #[derive(Clone, Default, Debug)]
 pub struct Leads {
     /// By a service or a queue.
-    places: BTreeMap<String, f64>,
+    places: SortedMap<String, f64>,
     /// By such a place, and a block of the language there.
-    blocks: BTreeMap<(String, &'static str), f64>,
+    blocks: SortedMap<(String, &'static str), f64>,
     /// By the path of a trigger, or of an endpoint that holds a resource.
-    paths: BTreeMap<String, f64>,
+    paths: SortedMap<String, f64>,
     /// By saturated service: its demand, as a multiple of what it serves.
-    overloads: BTreeMap<String, f64>,
+    overloads: SortedMap<String, f64>,
     /// The kinds of failure that calls have had; `None` without a run.
-    failures: Option<BTreeSet<String>>,
+    failures: Option<SortedSet<String>>,
 }
 
 impl Leads {
@@ -207,11 +207,11 @@ impl Leads {
     fn add_failures(&mut self, record: &RunRecord) {
         let rows = &record.causes.counts;
         let total: f64 = rows.iter().map(|row| row.count as f64).sum();
-        let mut shares = BTreeMap::<_, f64>::new();
+        let mut shares = SortedMap::<_, f64>::new();
         for row in rows {
             let links = record.causes.chains[row.chain as usize].iter();
             let reasons = links.filter_map(|link| Some((link.mechanism()?, &*link.at)));
-            for reason in reasons.sorted().dedup() {
+            for reason in reasons.ordered().dedup() {
                 *shares.entry(reason).or_default() += row.count as f64 / total;
             }
         }
@@ -230,7 +230,7 @@ impl Leads {
             let saturated =
                 windows.filter(|(busy, _, served)| **busy >= SATURATED && **served > 0.0);
             let ratios = saturated.map(|(_, arrivals, served)| arrivals / served);
-            let ratios = Vec::from_iter(ratios.sorted_by(f64::total_cmp));
+            let ratios = Vec::from_iter(ratios.ordered_by(f64::total_cmp));
             if let Some(median) = ratios.get(ratios.len() / 2) {
                 self.overloads.insert(name.clone(), *median);
                 let weight = UNNAMED_WEIGHT * UNNAMED_WEIGHT;
@@ -272,7 +272,7 @@ fn weight_of(incident: &Incident, all: &[Incident]) -> f64 {
     }
 }
 
-fn raise<K: Ord>(weights: &mut BTreeMap<K, f64>, key: K, weight: f64) {
+fn raise<K: Ord>(weights: &mut SortedMap<K, f64>, key: K, weight: f64) {
     let known = weights.entry(key).or_default();
     *known = known.max(weight);
 }

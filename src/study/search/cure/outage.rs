@@ -14,6 +14,7 @@ use model::{FaultKind, Loaded, Model, Occurrence, Place, Set, Source, Variable, 
 use record::RunRecord;
 use record::error::StudyError;
 use serde_json::{Value, json};
+use sorted::Ordered;
 use trials::baseline::TOLERANCE;
 use trials::conditions::Conditions;
 use trials::effort::Effort;
@@ -157,7 +158,7 @@ fn actions(
         )
     };
     let own = (0..model.services.len()).filter(|id| !model.is_external(*id));
-    let own = own.sorted_by(|a, b| {
+    let own = own.ordered_by(|a, b| {
         leads
             .weight(&model.services[*b].name)
             .total_cmp(&leads.weight(&model.services[*a].name))

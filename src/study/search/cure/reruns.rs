@@ -16,6 +16,7 @@ use record::error::StudyError;
 use record::limits::short_location;
 use record::mechanism::Mechanism;
 use record::{RunRecord, edge};
+use sorted::{Order, Ordered};
 use trials::baseline::DEFAULT_AVAILABILITY;
 use trials::bench::Bench;
 use trials::incident::{MIN_RERUNS, RunCost};
@@ -270,7 +271,7 @@ pub(super) fn leave_out(
     }
     for Incident { triggers, .. } in &mut diagnosis.incidents {
         // An event comes before a setting that it needs.
-        triggers.sort_by_key(|trigger| trigger.start_s.is_none());
+        triggers.order_by_key(|trigger| trigger.start_s.is_none());
     }
     stories::tell(run, diagnosis);
     if unchecked > 0 {
@@ -331,7 +332,7 @@ fn candidates(diagnosis: &Diagnosis, model: &Model, warmup_s: f64) -> Vec<Candid
         let [start_s, end_s] = incident.span_s.unwrap_or([0.0, f64::INFINITY]);
         let own = settings(incident, model);
         let begun = (0..all.len()).filter(|position| all[*position].start_s < end_s);
-        Vec::from_iter(begun.sorted_by_key(|position| {
+        Vec::from_iter(begun.ordered_by_key(|position| {
             let candidate = &all[*position];
             let named = incident
                 .triggers
@@ -360,7 +361,7 @@ fn candidates(diagnosis: &Diagnosis, model: &Model, warmup_s: f64) -> Vec<Candid
     let ranked = all
         .into_iter()
         .enumerate()
-        .sorted_by_key(|(position, _)| rank(*position).unwrap_or((usize::MAX, 0)));
+        .ordered_by_key(|(position, _)| rank(*position).unwrap_or((usize::MAX, 0)));
     ranked.map(|(_, candidate)| candidate).collect()
 }
 

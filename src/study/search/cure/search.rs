@@ -13,6 +13,7 @@ use diagnosis::content::fix_table::{Screened, TriedChange};
 use itertools::{Itertools, chain};
 use model::{Loaded, Set};
 use record::error::StudyError;
+use sorted::{Order, Ordered};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use trials::baseline::KnownWarnings;
@@ -153,7 +154,7 @@ impl<'a> Search<'a> {
             .iter()
             .filter(|found| !found.is_warned_of && found.outcome.harm < HELPS * self.baseline.harm);
         let mut distinct = Vec::<Found>::new();
-        for found in helpful.cloned().sorted_by(Found::order) {
+        for found in helpful.cloned().ordered_by(Found::order) {
             let covers = |better: &Found| {
                 found.change.includes(&better.change)
                     && (better.holds() || better.change.includes(&found.change))
@@ -262,7 +263,7 @@ impl<'a> Search<'a> {
             let enough = found
                 .into_iter()
                 .filter(Found::holds)
-                .sorted_by(Found::order);
+                .ordered_by(Found::order);
             let enough = Vec::from_iter(enough.take(2));
             for found in &enough {
                 self.tried.push(self.trimmed(found.clone())?);
@@ -308,9 +309,9 @@ impl<'a> Search<'a> {
             levers: vec![Arc::new(lever)],
         }));
         let by_relevance = |a: &Candidate, b: &Candidate| b.relevance.total_cmp(&a.relevance);
-        all.sort_by(by_relevance);
+        all.order_by(by_relevance);
         all.extend(chain(bundles(&all), twins(&all)).collect_vec());
-        all.sort_by(by_relevance);
+        all.order_by(by_relevance);
         all
     }
 

@@ -7,7 +7,7 @@ use super::trial::{Entry, Trial};
 use diagnosis::{Cure, CureOutcome, CureSearch, Effort};
 use itertools::{Itertools, chain};
 use record::error::StudyError;
-use std::collections::BTreeSet;
+use sorted::{Order, Ordered, SortedSet};
 use trials::ranking::Criterion;
 
 /// The rows that the search may fill.
@@ -34,7 +34,7 @@ pub(super) struct Shortlist<'a> {
     /// The settings that may decide the incident, the likeliest first.
     pub(super) suspects: Vec<Found>,
     /// The words of all changes.
-    examined: BTreeSet<String>,
+    examined: SortedSet<String>,
     /// Those that were enough on the screen but have not passed, each with the reason.
     rejected: Vec<String>,
 }
@@ -140,13 +140,13 @@ impl<'a> Shortlist<'a> {
         let setting = enough.find(|at| fix(at).cure().effort == Effort::Setting);
         // A further row goes to a fix without drawbacks, and near the cause.
         let has_drawbacks = |at: &usize| !fix(at).cure().fix.drawbacks.is_empty();
-        let further = rest.clone().sorted_by(|a, b| {
+        let further = rest.clone().ordered_by(|a, b| {
             let by_drawbacks = has_drawbacks(a).cmp(&has_drawbacks(b));
             by_drawbacks.then(irrelevance(a).total_cmp(&irrelevance(b)))
         });
         let best = chain!(rest.take(1), setting, nearest, further);
         let rows = best.unique().take(MAX_FIXES).chain(&given);
-        rows.copied().sorted().collect()
+        rows.copied().ordered().collect()
     }
 
     /// The first finalist before this one with which the incident takes the same course.
@@ -190,8 +190,8 @@ impl<'a> Shortlist<'a> {
                 at -= 1;
             }
         }
-        leading.sort_by_key(|fix| has_better && fix.change.is_cut());
-        leading.sort_by(|a, b| a.risk().total_cmp(&b.risk()));
+        leading.order_by_key(|fix| has_better && fix.change.is_cut());
+        leading.order_by(|a, b| a.risk().total_cmp(&b.risk()));
     }
 
     /// Fills the lists of a record, and returns the fixes that only change settings.

@@ -11,6 +11,7 @@ use itertools::Itertools;
 use model::{Assumption, Set};
 use record::Estimate;
 use record::error::StudyError;
+use sorted::Order;
 use trials::conditions::Conditions;
 use trials::regression::{Rules, regressions};
 use trials::variant::Variant;
@@ -162,7 +163,7 @@ impl<'a> Chooser<'a> {
         let mut gaining = Vec::from_iter(gaining);
         // The incident is only one of all outages. Where it does not tell two safeguards apart, the larger gain comes first.
         if against == Concern::Outages {
-            gaining.sort_by(|a, b| looked[*b].1.total_cmp(&looked[*a].1));
+            gaining.order_by(|a, b| looked[*b].1.total_cmp(&looked[*a].1));
         }
         let incident = self.setup.bench.with(gauge.incident());
         let changes = Vec::from_iter(gaining.iter().map(|at| looked[*at].0.change.clone()));

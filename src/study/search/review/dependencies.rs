@@ -8,6 +8,7 @@ use measure::key::{Figure, Kind};
 use model::Place;
 use record::Verdict;
 use record::error::StudyError;
+use sorted::Order;
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry::Vacant;
 use trials::conditions::Conditions;
@@ -50,7 +51,7 @@ pub(super) fn fill(setup: &Setup<'_>, record: &mut Review) -> Result<usize, Stud
     let requests = services.map(|service| calm.count(Figure::Arrivals.of(service)));
     let requests = requests.collect::<Result<Vec<_>, _>>()?;
     let mut used = catalogue::dependencies(&setup.model);
-    used.sort_by(|a, b| requests[*b].total_cmp(&requests[*a]));
+    used.order_by(|a, b| requests[*b].total_cmp(&requests[*a]));
     let untried = used.split_off(used.len().min(MAX_DEPENDENCIES)).len();
     let mut all = Vec::new();
     for at in used {
@@ -103,7 +104,7 @@ pub(super) fn fill(setup: &Setup<'_>, record: &mut Review) -> Result<usize, Stud
     }
     let weight = |it: &Effect| it.failed + it.degraded / 100.0;
     let harm = |it: &Dependency| it.effects.iter().map(weight).sum::<f64>();
-    all.sort_by(|a, b| harm(b).total_cmp(&harm(a)));
+    all.order_by(|a, b| harm(b).total_cmp(&harm(a)));
     record.dependencies = all;
     needed.extend(
         setup

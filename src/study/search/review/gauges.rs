@@ -12,9 +12,9 @@ use measure::objectives::Judgement;
 use model::Set;
 use record::Verdict;
 use record::error::StudyError;
+use sorted::SortedMap;
 use stats::Paired;
 use std::cell::RefCell;
-use std::collections::BTreeMap;
 use trials::effort::Effort;
 use trials::stress::lost_work;
 
@@ -61,7 +61,7 @@ impl Seeds {
 }
 
 /// What was measured: by the changes and the first replication.
-type Kept<T> = RefCell<BTreeMap<(Vec<String>, u32), T>>;
+type Kept<T> = RefCell<SortedMap<(Vec<String>, u32), T>>;
 
 fn key(changes: &[Set], first: u32) -> (Vec<String>, u32) {
     (changes.iter().map(Set::to_string).collect(), first)
@@ -95,7 +95,7 @@ impl<'a> OfCapacity<'a> {
     pub(super) fn new(setup: &'a Setup<'a>, today: &Headroom) -> Self {
         let (case, value) = (&today.capacity.cases[0], today.limit().unwrap_or(0.0));
         let [low, high] = [case.low, case.high].map(|end| end.unwrap_or(value));
-        let kept = BTreeMap::from([(key(&[], 0), Some(Bounded { value, low, high }))]).into();
+        let kept = SortedMap::from([(key(&[], 0), Some(Bounded { value, low, high }))]).into();
         let peak = today.capacity.own_load;
         Self {
             setup,
@@ -179,7 +179,7 @@ pub(super) struct OfOutages<'a> {
     /// The part of those with everything up.
     calm: f64,
     incident: Vec<Set>,
-    kept: Kept<BTreeMap<Class, f64>>,
+    kept: Kept<SortedMap<Class, f64>>,
     models: Kept<Option<Changed<'a>>>,
 }
 

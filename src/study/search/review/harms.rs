@@ -12,6 +12,7 @@ use measure::objectives::{Objective, ObjectiveVerdict, objectives_of};
 use model::Model;
 use record::Harm;
 use record::error::StudyError;
+use sorted::Order;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use trials::baseline::{TOLERANCE, percent};
 use trials::bench::Bench;
@@ -72,7 +73,7 @@ impl Harms {
         let all = self.all();
         let own = all.iter().filter(|it| counts(it));
         let mut limits = Vec::from_iter(own.map(|it| it.limit.clone()));
-        limits.sort_by(|a, b| a.target.total_cmp(&b.target));
+        limits.order_by(|a, b| a.target.total_cmp(&b.target));
         limits
     }
 

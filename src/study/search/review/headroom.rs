@@ -12,6 +12,7 @@ use itertools::Itertools;
 use model::{Model, is_stateful};
 use record::Verdict;
 use record::error::StudyError;
+use sorted::Order;
 use trials::effort::{Depth, Effort};
 use trials::peak::{scaled_out, scaling};
 use trials::quantity::significant;
@@ -98,7 +99,7 @@ pub(super) fn headroom(
         look_behind_pool(found, &fills, limit);
     }
     let bottleneck = capacity.cases[0].bottleneck.as_ref();
-    fills.sort_by_key(|fill| !bottleneck.is_some_and(|found| is_same_resource(&fill.used, found)));
+    fills.order_by_key(|fill| !bottleneck.is_some_and(|found| is_same_resource(&fill.used, found)));
     // The busiest partition of a short run, and the depth of a queue, need not grow in proportion.
     let is_refuted = |fill: &mut Fill| {
         fill.used.queue.is_some()
@@ -236,7 +237,7 @@ fn fills(setup: &Setup<'_>, peak: f64, factor: f64) -> Result<(Vec<Fill>, Demand
         },
     });
     let mut fills = Vec::from_iter(fills);
-    fills.sort_by(|a, b| a.full_at.total_cmp(&b.full_at));
+    fills.order_by(|a, b| a.full_at.total_cmp(&b.full_at));
     Ok((fills, Demand::of(&variant).times(1.0 / factor)))
 }
 

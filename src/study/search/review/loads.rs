@@ -8,6 +8,7 @@ use crate::catalogue::{self, DEPLOYMENTS, Kind, Stage, catalogue, yaml};
 use diagnosis::explain_and_diagnose;
 use record::error::StudyError;
 use record::{Verdict, edge};
+use sorted::{Order, Ordered};
 
 use crate::size::{Rigor, Survive, Tested};
 use clock::Duration;
@@ -216,7 +217,7 @@ pub(super) fn deployment_causes(setup: &Setup<'_>) -> Result<Vec<DeploymentCause
         .record(&setup.valid(&deploying(setup, 1.0, &[]))?, Some(1))?;
     let incidents = explain_and_diagnose(&run).1.incidents.into_iter();
     let worst_first =
-        incidents.sorted_by_key(|incident| Reverse((incident.misses_slo, incident.affected)));
+        incidents.ordered_by_key(|incident| Reverse((incident.misses_slo, incident.affected)));
     // A queue suffers from the release of its consumer.
     let deployed = |place: &str| {
         let queue = setup.model.queues.iter().find(|queue| queue.name == place);
@@ -264,7 +265,7 @@ impl Cell {
         // If no request is answered, the availability says more than a latency without a value. A certain miss comes first.
         trial
             .objectives
-            .sort_by_key(|slo| (slo.value.mean.is_none(), slo.verdict != Verdict::Missed));
+            .order_by_key(|slo| (slo.value.mean.is_none(), slo.verdict != Verdict::Missed));
         Self {
             case,
             margin,

@@ -69,6 +69,7 @@ use overload::Surge;
 use planner::Planner;
 use recommend::Adviser;
 use setup::{Part, Setup};
+use sorted::Ordered;
 use std::cmp::Reverse;
 use trials::progress::Progress;
 use trials::quantity::significant;
@@ -439,7 +440,7 @@ fn own_faults(setup: &Setup<'_>) -> Result<(Option<OwnFaults>, u64), StudyError>
         .record(&model, Some(model.run.replications.min(paid as u32).max(1)))?;
     let bursts = explain(&record).bursts.into_iter();
     let roots = bursts.filter_map(|it| it.roots.into_iter().next());
-    let roots = roots.sorted_by_key(|root| Reverse(root.failed));
+    let roots = roots.ordered_by_key(|root| Reverse(root.failed));
     let causes = roots.map(|root| root.label).unique().collect();
     let missed = record.slo.iter().filter(|it| it.verdict == Verdict::Missed);
     let missed = Vec::from_iter(missed.map(|slo| MetricKey::from(slo).to_string()));

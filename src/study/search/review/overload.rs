@@ -13,6 +13,7 @@ use measure::objectives::Judged;
 use measure::schedule::Schedule;
 use model::{Set, Workload};
 use record::error::StudyError;
+use sorted::Order;
 use trials::effort::Effort;
 use trials::quantity::significant;
 use trials::times::to_judge;
@@ -186,6 +187,6 @@ fn retries(variant: &Variant<'_>) -> Vec<Retries> {
             });
         }
     }
-    retried.sort_by(|a, b| b.attempts.total_cmp(&a.attempts));
+    retried.order_by(|a, b| b.attempts.total_cmp(&a.attempts));
     retried
 }

@@ -21,6 +21,7 @@ use itertools::Itertools;
 use measure::exhausted::{NEARLY_ALL, SATURATED};
 use model::{Discovery, Model, ServiceId, Set};
 use record::error::StudyError;
+use sorted::Ordered;
 use std::cell::RefCell;
 use std::sync::Arc;
 
@@ -203,7 +204,7 @@ impl<'a> Planner<'a> {
         let rising = self.demand.iter().copied();
         let rising = Vec::from_iter(
             rising
-                .sorted_by(|a, b| a.factor.total_cmp(&b.factor))
+                .ordered_by(|a, b| a.factor.total_cmp(&b.factor))
                 .dedup(),
         );
         let mut looks = Vec::new();
@@ -278,7 +279,7 @@ impl<'a> Planner<'a> {
             let share = usage.utilization(model, supply, self.loss_of(supply))?;
             Some((supply, load.factor * share))
         });
-        each.sorted_by(|a, b| b.1.total_cmp(&a.1)).collect()
+        each.ordered_by(|a, b| b.1.total_cmp(&a.1)).collect()
     }
 
     /// The loss that the plan is for, unless a supply is spared.

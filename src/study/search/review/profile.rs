@@ -8,6 +8,7 @@ use clock::{Duration, Instant};
 use itertools::Itertools;
 use model::{Model, RateProfile, RateSegment, Source};
 use record::error::StudyError;
+use sorted::Ordered;
 use trials::effort::Effort;
 
 /// Two mixes are the same if no workload's share differs by more than this part of it.
@@ -34,7 +35,7 @@ pub(super) fn corners(model: &Model) -> Vec<Instant> {
     let times = parts.flat_map(|part| [part.at, part.at + part.ramp]);
     times
         .map(|time| time.min(Instant::ZERO + model.run.duration))
-        .sorted()
+        .ordered()
         .dedup()
         .collect()
 }

@@ -9,6 +9,7 @@ use crate::overlap;
 use itertools::Itertools;
 use model::{Model, Set};
 use record::error::StudyError;
+use sorted::Ordered;
 use trials::bench::Bench;
 use trials::quantity::number;
 
@@ -143,7 +144,7 @@ pub(super) fn proposals(
     let all = Vec::from_iter(found.filter_map(|it| Proposal::of(setup, &it.change)));
     // The best of each kind before the second of any.
     let is_second = |at: usize| all[..at].iter().any(|it| it.kind == all[at].kind);
-    let order = (0..all.len()).sorted_by_key(|at| is_second(*at) && *at > 1);
+    let order = (0..all.len()).ordered_by_key(|at| is_second(*at) && *at > 1);
     Ok(order.take(FINALISTS).map(|at| all[at].clone()).collect())
 }
 

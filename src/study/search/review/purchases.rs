@@ -11,6 +11,7 @@ use itertools::Itertools;
 use measure::exhausted::QUEUEING;
 use model::{Model, Set, Sharing};
 use record::error::StudyError;
+use sorted::{Order, Ordered};
 
 /// The changes of one resource, or one fix.
 #[derive(Clone)]
@@ -88,7 +89,7 @@ impl<'p> Planner<'p> {
             }
         }
         let cost = |purchase: &Purchase| purchase.cost.unwrap_or(0.0);
-        purchases.sort_by(|a, b| a.first.cmp(&b.first).then(cost(b).total_cmp(&cost(a))));
+        purchases.order_by(|a, b| a.first.cmp(&b.first).then(cost(b).total_cmp(&cost(a))));
         let spared = self
             .spared
             .iter()
@@ -356,7 +357,7 @@ fn grouped<'a>(
             None => groups.push(vec![item]),
         }
     }
-    groups.sort_by_key(|group| {
+    groups.order_by_key(|group| {
         !matches!(
             group[0].resource,
             Some((_, PurchasedUnit::Nodes | PurchasedUnit::NodeCores))
@@ -369,6 +370,6 @@ fn grouped<'a>(
 fn sets(items: &[Item<'_>]) -> Vec<Set> {
     let rising = items
         .iter()
-        .sorted_by(|a, b| a.addition.load.factor.total_cmp(&b.addition.load.factor));
+        .ordered_by(|a, b| a.addition.load.factor.total_cmp(&b.addition.load.factor));
     merged(rising.flat_map(|item| item.sets.iter().map(|set| (item.resource.is_some(), set))))
 }

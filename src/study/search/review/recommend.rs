@@ -11,6 +11,7 @@ use super::{Concern, Overload, Recommendation, Review, Together, WithinBudget, l
 use crate::catalogue::{DEPLOYMENTS, Kind};
 use diagnosis::Price;
 use record::error::StudyError;
+use sorted::Ordered;
 use trials::stress::lost_work;
 
 use trials::bench::Bench;
@@ -72,7 +73,7 @@ impl<'a> Adviser<'a> {
         let patched = chosen
             .iter()
             .filter(|one| !self.is_optional(one))
-            .sorted_by_key(|one| one.against != Concern::Capacity);
+            .ordered_by_key(|one| one.against != Concern::Capacity);
         let patched = Vec::from_iter(patched.map(|one| &one.change));
         let all = merged(self.at_peak, patched.iter().copied());
         searched?;
@@ -407,6 +408,6 @@ fn in_order(chosen: Vec<Chosen>, record: &Review) -> Vec<Chosen> {
     let placed = places
         .into_iter()
         .zip(chosen)
-        .sorted_by_key(|(place, _)| *place);
+        .ordered_by_key(|(place, _)| *place);
     placed.map(|(_, one)| one).collect()
 }

@@ -7,7 +7,7 @@ use crate::weakest::{Weakest, WeakestOutcome, WeakestPlan, weakest};
 use itertools::Itertools;
 use model::{Loaded, ServiceId};
 use record::error::StudyError;
-use std::collections::BTreeMap;
+use sorted::{Order, SortedMap};
 use trials::effort::Depth;
 
 /// The share of the usual effort of `weakest` that the ranking gets. It is enough to try the likeliest faults once.
@@ -113,14 +113,14 @@ pub(super) struct Classes(pub(super) Vec<(Class, f64)>);
 impl Classes {
     pub(super) fn of(setup: &Setup<'_>, risks: &Weakest) -> Self {
         let minutes = |name: &str| risks.budgets.first()?.by_name.get(name);
-        let mut sums = BTreeMap::new();
+        let mut sums = SortedMap::new();
         for entry in catalogue(setup.own, &|_, _| true) {
             *sums.entry(Class::of(&entry)).or_insert(0.0) +=
                 minutes(&entry.label()).unwrap_or(&0.0);
         }
         let least = MIN_SHARE * sums.values().sum::<f64>();
         let mut all = Vec::from_iter(sums.into_iter().filter(|(_, minutes)| *minutes > least));
-        all.sort_by(|a, b| b.1.total_cmp(&a.1));
+        all.order_by(|a, b| b.1.total_cmp(&a.1));
         Self(all)
     }
 

@@ -16,6 +16,7 @@ use itertools::Itertools;
 use measure::exhausted::QUEUEING;
 use model::Set;
 use record::error::StudyError;
+use sorted::Ordered;
 use trials::quantity::number;
 
 impl<'a> Planner<'a> {
@@ -50,7 +51,7 @@ impl<'a> Planner<'a> {
         }
         // A month before a higher one has fewer purchases, which have not been tested with the reductions yet.
         let by_falling_demand = (0..by_month.len())
-            .sorted_by(|a, b| self.demand[*b].factor.total_cmp(&self.demand[*a].factor));
+            .ordered_by(|a, b| self.demand[*b].factor.total_cmp(&self.demand[*a].factor));
         let mut tested = Vec::new();
         for month in by_falling_demand {
             let (load, highest) = (self.demand[month], self.highest_from(month));
@@ -152,7 +153,8 @@ impl<'a> Planner<'a> {
     pub(super) fn savings(&self) -> Vec<Saving> {
         let cost = |saving: &Saving| saving.cost.unwrap_or(0.0);
         let each = self.reductions[0].iter().filter_map(|set| self.saving(set));
-        each.sorted_by(|a, b| cost(b).total_cmp(&cost(a))).collect()
+        each.ordered_by(|a, b| cost(b).total_cmp(&cost(a)))
+            .collect()
     }
 
     /// All that is given back, each time from the amount of the month before.

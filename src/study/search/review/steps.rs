@@ -6,9 +6,9 @@ use super::planner::Planner;
 use super::proposal::advice;
 use super::timeline::{PlanStep, PurchasedAmount, PurchasedUnit};
 use crate::advice::latest;
-use itertools::Itertools;
 use model::Model;
 use record::error::StudyError;
+use sorted::Ordered;
 
 impl Planner<'_> {
     /// One for each month whose system differs from that of the month before.
@@ -51,7 +51,7 @@ impl Planner<'_> {
                     first: month,
                     advice: advice(self.setup.file, &setup.with_prices(&after)),
                     amounts: amounts
-                        .sorted_by(|a, b| cost(b).total_cmp(&cost(a)))
+                        .ordered_by(|a, b| cost(b).total_cmp(&cost(a)))
                         .collect(),
                     fixes: fixes
                         .iter()

@@ -6,6 +6,7 @@ use crate::price;
 use model::{Dimension, Loaded, Model, Placement, Set, is_stateful, parse_quantity};
 use record::bottleneck::{Bottleneck, Limit, Resource};
 use record::error::StudyError;
+use sorted::Order;
 use std::str::FromStr;
 use std::sync::Arc;
 use trials::bench::Bench;
@@ -220,7 +221,7 @@ pub(super) fn knobs(
     warnings: &mut Vec<String>,
 ) -> Result<Vec<SizedKnob>, StudyError> {
     let (mut knobs, mut others) = (Vec::new(), Vec::from_iter(varied));
-    others.sort_by_key(|one| &one.path);
+    others.order_by_key(|one| &one.path);
     others.dedup_by_key(|one| &one.path);
     for (at, service) in loaded.model.services.iter().enumerate() {
         let path = |key: &str| format!("services.{}.{key}", service.name);

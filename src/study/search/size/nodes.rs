@@ -3,6 +3,7 @@
 use super::knobs::{Kind, Point};
 use super::search::{Found, Search};
 use itertools::Itertools;
+use sorted::Order;
 
 /// The share of its nodes that each zone keeps in a large step.
 const LARGE_STEP: f64 = 0.75;
@@ -52,7 +53,7 @@ impl Search<'_> {
         'shed: loop {
             // The most expensive go first, and equal zones stay about equal.
             let rank = |at: &usize| (self.knobs[*at].weight.to_bits(), best[*at]);
-            nodes.sort_by_key(|at| std::cmp::Reverse(rank(at)));
+            nodes.order_by_key(|at| std::cmp::Reverse(rank(at)));
             let share = |at| if nodes.contains(&at) { LARGE_STEP } else { 1.0 };
             let large = self.point(|at, _| (f64::from(best[at]) * share(at)).ceil() as u32);
             let single = nodes.iter().filter_map(|at| self.fewer(&best, *at));

@@ -8,7 +8,7 @@ use super::supply::{Supply, Unit, scales_out};
 use crate::cure::Hardware;
 use crate::price;
 use model::{Loaded, Model, Service, Set};
-use std::collections::BTreeSet;
+use sorted::SortedSet;
 use std::iter::successors;
 use std::sync::Arc;
 use trials::bench::Bench;
@@ -256,7 +256,7 @@ pub(crate) fn instances(service: &Service, count: u32, wanted: u32) -> Vec<Set> 
 }
 
 /// By service: the zones in which it has an instance at the start.
-pub(crate) fn zones_in_use(model: &Model) -> Vec<BTreeSet<usize>> {
+pub(crate) fn zones_in_use(model: &Model) -> Vec<SortedSet<usize>> {
     let each = model.places().into_iter().zip(&model.services);
     each.map(|(places, service)| {
         let running = places.into_iter().take(service.instances as usize);

@@ -17,7 +17,7 @@ use measure::exhausted::{NEARLY_ALL, QUEUEING};
 use measure::objectives::Verdict;
 use model::{Model, Set};
 use record::error::StudyError;
-use std::collections::{BTreeMap, BTreeSet};
+use sorted::{Order, SortedMap, SortedSet};
 
 /// Ample instances are at least this many, and at most half busy. While more of them help, they are raised to the second
 /// number.
@@ -46,8 +46,8 @@ pub(crate) struct Search<'a> {
     /// Other changes of the model.
     changes: Vec<Set>,
     /// The test of each point; `None` if the model is not valid there.
-    tried: BTreeMap<Point, Option<Tested>>,
-    confirmed: BTreeSet<Point>,
+    tried: SortedMap<Point, Option<Tested>>,
+    confirmed: SortedSet<Point>,
     /// The points that held by a quick test, and not by a thorough one. Quick tests of lower ones would mislead, too.
     surprises: Vec<Point>,
     /// By knob: lower counts were hopeless, and only the last step tries them again.
@@ -66,8 +66,8 @@ impl<'a> Search<'a> {
             tester,
             knobs,
             changes,
-            tried: BTreeMap::new(),
-            confirmed: BTreeSet::new(),
+            tried: SortedMap::new(),
+            confirmed: SortedSet::new(),
             surprises: Vec::new(),
             floors: knobs.iter().map(|knob| knob.low).collect(),
             demand: Demand::default(),
@@ -270,7 +270,7 @@ impl<'a> Search<'a> {
     pub(crate) fn improve(&mut self, mut best: Point) -> Found<Point> {
         let nodes = self.node_knobs();
         let mut order = Vec::from_iter((0..best.len()).filter(|at| !nodes.contains(at)));
-        order.sort_by(|a, b| self.knobs[*b].weight.total_cmp(&self.knobs[*a].weight));
+        order.order_by(|a, b| self.knobs[*b].weight.total_cmp(&self.knobs[*a].weight));
         let (priced, minimums): (Vec<usize>, Vec<usize>) =
             order.iter().partition(|at| self.knobs[**at].weight > 0.0);
         best = self.shed_nodes(best)?;
@@ -327,7 +327,7 @@ impl<'a> Search<'a> {
         let spare =
             |at: &usize| best[*at].saturating_sub(self.rung(*at, 1.0).max(self.floors[*at]));
         let mut givers = Vec::from_iter(knobs.iter().copied().filter(|at| spare(at) > 0));
-        givers.sort_by_key(|at| std::cmp::Reverse(spare(at)));
+        givers.order_by_key(|at| std::cmp::Reverse(spare(at)));
         givers.truncate(TRADERS);
         let Some(model) = self.model(best) else {
             return Ok(None);
@@ -337,7 +337,7 @@ impl<'a> Search<'a> {
                 .unwrap_or(f64::from(!matches!(knob.kind, Kind::Size(_))))
         }));
         let mut takers = knobs.to_vec();
-        takers.sort_by(|a, b| busy[*b].total_cmp(&busy[*a]));
+        takers.order_by(|a, b| busy[*b].total_cmp(&busy[*a]));
         takers.truncate(TRADERS);
         for &taker in &takers {
             for &giver in givers.iter().filter(|giver| **giver != taker) {
@@ -356,7 +356,7 @@ impl<'a> Search<'a> {
                     best[taker].div_ceil(2).min(ratio as u32)
                 };
                 for more in
-                    BTreeSet::from([ratio, twice].map(|steps| (steps as u32).min(most).max(1)))
+                    SortedSet::from([ratio, twice].map(|steps| (steps as u32).min(most).max(1)))
                 {
                     let traded = self.point(|at, _| match at {
                         _ if at == taker => best[at].saturating_add(more),

@@ -5,6 +5,7 @@ use clock::Duration;
 use itertools::Itertools;
 use model::{Model, Scheduling, ServiceId, is_stateful};
 use record::bottleneck::{Bottleneck, Limit, Resource};
+use sorted::Ordered;
 
 /// Instances that move to other nodes within this time are back when a loss is measured.
 pub(super) const QUICK_MOVE: Duration = Duration::from_secs(30);
@@ -135,7 +136,7 @@ fn most_lost(model: &Model, id: ServiceId, loss: Survive, passed: Duration) -> u
     let lost = running
         .filter(|(zone, _)| !moves(*zone))
         .map(|(zone, node)| (zone, (loss == Survive::Node).then_some(node)));
-    lost.sorted()
+    lost.ordered()
         .dedup_with_count()
         .map(|(count, _)| count as u32)
         .max()

@@ -10,6 +10,7 @@ use measure::key::{Figure, Kind};
 use measure::objectives::{Judged, Judgement, Verdict};
 use model::{Model, Place, ServiceId, Set};
 use record::error::StudyError;
+use sorted::{Order, Ordered};
 use std::cmp::Ordering::Equal;
 use std::sync::Arc;
 use trials::bench::Bench;
@@ -172,7 +173,7 @@ impl Tester<'_> {
             .count();
         self.bench.extend(&mut cases[..count], 1)?;
         let served = |case: &Outcome<'_>| case.variant.share(Figure::Availability).unwrap_or(1.0);
-        cases[..count].sort_by(|a, b| served(a).total_cmp(&served(b)));
+        cases[..count].order_by(|a, b| served(a).total_cmp(&served(b)));
         Ok(())
     }
 
@@ -418,7 +419,7 @@ fn is_outage(model: &Model, loss: &Loss) -> bool {
         .flat_map(|place| model.instances_at(place));
     let mut counts = lost
         .map(|(service, ..)| service)
-        .sorted()
+        .ordered()
         .dedup_with_count();
     counts.any(|(count, service)| count >= model.services[service].instances as usize)
 }

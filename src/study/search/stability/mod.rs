@@ -22,6 +22,7 @@ use measure::recovery::Health;
 use measure::schedule::Schedule;
 use model::Model;
 use runner::{Baseline, MapRunner};
+use sorted::Order;
 use trials::bench::ModelBench;
 use trials::load::Load;
 use trials::progress::Progress;
@@ -156,7 +157,7 @@ fn map_loads(plan: &StabilityPlan, found: &[Baseline], own: f64) -> Vec<f64> {
         let points = plan.points.max(1);
         loads.extend((1..=points).map(|n| rounded(far * f64::from(n) / f64::from(points))));
     }
-    loads.sort_by(f64::total_cmp);
+    loads.order_by(f64::total_cmp);
     loads.dedup();
     loads
 }

@@ -14,6 +14,7 @@ use measure::recovery::last_part;
 use model::Model;
 use record::Estimate;
 use record::unit::Unit;
+use sorted::Order;
 use stats::Summary;
 use std::ops::Range;
 use trials::bench::ModelBench;
@@ -172,7 +173,7 @@ impl MapRunner<'_> {
             cell.searched = true;
             cells.push(cell);
         }
-        cells.sort_by(|a, b| a.load.total_cmp(&b.load));
+        cells.order_by(|a, b| a.load.total_cmp(&b.load));
         TriggerRecord {
             lasts_s: times.ends.since(times.begins).as_secs_f64(),
             hidden_capacity: boundary(search.bracket()),

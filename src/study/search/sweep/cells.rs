@@ -2,7 +2,7 @@
 
 use super::cell::CellResult;
 use record::error::StudyError;
-use std::collections::BTreeMap;
+use sorted::SortedMap;
 use std::sync::{Mutex, PoisonError};
 
 /// The results of finished cells, by their keys. A sweep runs only those that are not there.
@@ -22,7 +22,7 @@ pub trait Cells: Sync {
 
 /// Cells in memory.
 #[derive(Debug, Default)]
-pub struct MemoryCells(Mutex<BTreeMap<String, CellResult>>);
+pub struct MemoryCells(Mutex<SortedMap<String, CellResult>>);
 
 impl Cells for MemoryCells {
     fn get(&self, key: &str) -> Option<CellResult> {

@@ -11,7 +11,7 @@ use super::plan::RunLength;
 use crate::hash::digest;
 use measure::wanted::Wanted;
 use model::{Experiment, Model, Replications, Report, Set, Template, Warmup, model_of_cell};
-use std::collections::BTreeMap;
+use sorted::SortedMap;
 use std::fmt::Debug;
 use trials::evaluate::each;
 
@@ -109,7 +109,7 @@ struct Group {
 
 impl Group {
     fn new(axes: Vec<usize>, points: &[Vec<String>]) -> Self {
-        let mut known: BTreeMap<Vec<&str>, usize> = BTreeMap::new();
+        let mut known: SortedMap<Vec<&str>, usize> = SortedMap::new();
         let mut first = Vec::new();
         let of_cell = points.iter().enumerate().map(|(cell, values)| {
             let own = axes.iter().map(|axis| values[*axis].as_str()).collect();
@@ -159,7 +159,7 @@ impl<'a> Checker<'a> {
         template: &'a Template,
         points: &'a [Vec<String>],
     ) -> Self {
-        let mut axes: BTreeMap<Option<(&str, &str)>, Vec<usize>> = BTreeMap::new();
+        let mut axes: SortedMap<Option<(&str, &str)>, Vec<usize>> = SortedMap::new();
         for (at, axis) in experiment.vary.iter().enumerate() {
             axes.entry(owner(&axis.path)).or_default().push(at);
         }

@@ -66,7 +66,7 @@ impl SweepDesign {
         }
     }
 
-    pub(crate) fn is_default(&self) -> bool {
+    pub fn is_default(&self) -> bool {
         *self == Self::default()
     }
 

@@ -5,8 +5,8 @@ use itertools::{Itertools, iproduct};
 use measure::key::MetricKey;
 use record::Estimate;
 use record::unit::Better;
+use sorted::SortedMap;
 use stats::Paired;
-use std::collections::BTreeMap;
 use trials::difference::paired;
 use trials::verdict::{CONFIDENCE, Verdict, is_tested, verdict};
 
@@ -150,7 +150,7 @@ pub fn baselines(outline: &Outline, record: &SweepRecord) -> Vec<Option<usize>> 
             .zip(&cell.values)
             .all(|(wanted, own)| wanted.is_none_or(|wanted| wanted == own))
     });
-    let known = BTreeMap::from_iter(
+    let known = SortedMap::from_iter(
         candidates
             .rev()
             .flat_map(|cell| [true, false].map(|with_choices| (key(cell, with_choices), cell))),

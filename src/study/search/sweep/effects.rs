@@ -4,8 +4,8 @@ use super::{Outline, SweepRecord, ValueType};
 use itertools::Itertools;
 use measure::key::{Figure, MetricKey};
 use record::Estimate;
+use sorted::{Ordered, SortedMap};
 use stats::{Factor, Share, total_effects, variance_shares};
-use std::collections::BTreeMap;
 
 /// The factors of a sweep, which were varied independently.
 pub struct Effects {
@@ -128,7 +128,7 @@ fn runs_of(record: &SweepRecord, cells: &[usize], figure: usize) -> Option<(Vec<
     }
     let is_of_ranks = runs.iter().flatten().any(|value| value.is_infinite());
     if is_of_ranks {
-        let sorted = Vec::from_iter(runs.iter().flatten().copied().sorted_by(f64::total_cmp));
+        let sorted = Vec::from_iter(runs.iter().flatten().copied().ordered_by(f64::total_cmp));
         for value in runs.iter_mut().flatten() {
             let ties = sorted.partition_point(|own| own < value)
                 ..sorted.partition_point(|own| own <= value);
@@ -144,11 +144,11 @@ fn factor(outline: &Outline, cells: &[usize], axis: usize) -> Factor {
     let values = cells.iter().map(|cell| &*outline.cells[*cell].values[axis]);
     let numbered = values
         .clone()
-        .sorted()
+        .ordered()
         .dedup()
         .map(|value| (value, kind.number(value).unwrap_or(0.0)));
-    let rising = numbered.sorted_by(|a, b| a.1.total_cmp(&b.1));
-    let levels = BTreeMap::from_iter(rising.map(|(value, _)| value).zip(0..));
+    let rising = numbered.ordered_by(|a, b| a.1.total_cmp(&b.1));
+    let levels = SortedMap::from_iter(rising.map(|(value, _)| value).zip(0..));
     Factor {
         of_cell: values.map(|value| levels[value]).collect(),
         levels: levels.len(),

@@ -8,7 +8,7 @@ use super::{CellResult, Outline, SweepRecord};
 use itertools::Itertools;
 use measure::key::MetricKey;
 use record::consequences::{Consequences, TableColumn};
-use std::collections::BTreeMap;
+use sorted::{Ordered, SortedMap};
 use trials::consequences::consequences_of_nearest_rivals;
 use trials::consequences::{Column, Reading, Results};
 use trials::ranking::goal_of;
@@ -50,7 +50,7 @@ impl SweepRanking {
                 .is_condition(outline, &outline.axes[*axis].path)
         });
         // By choices, then by conditions. Rounding can make several cells equal.
-        let mut table: BTreeMap<_, BTreeMap<_, Vec<usize>>> = BTreeMap::new();
+        let mut table: SortedMap<_, SortedMap<_, Vec<usize>>> = SortedMap::new();
         for cell in 0..cells {
             let setting = table.entry(values(cell, &choices)).or_default();
             setting
@@ -80,11 +80,11 @@ impl SweepRanking {
         let settings = table.into_values().map(|setting| {
             let distinct = Vec::from_iter(setting.values().map(|equal| equal[0]));
             (
-                Vec::from_iter(setting.into_values().flatten().sorted()),
+                Vec::from_iter(setting.into_values().flatten().ordered()),
                 distinct,
             )
         });
-        let (all, distinct): (Vec<_>, Vec<_>) = settings.sorted().unzip();
+        let (all, distinct): (Vec<_>, Vec<_>) = settings.ordered().unzip();
         let ranks = Ranks::of(&ranking.contenders(outline, record, &distinct));
         ranking.decision = ranks.decision.map(|setting| all[*setting][0]);
         ranking.of_conditions.clone_from(&distinct[0]);
@@ -119,7 +119,7 @@ impl SweepRanking {
         );
 
         // Nearly always, all cells have the same figures.
-        let mut keys = BTreeMap::new();
+        let mut keys = SortedMap::new();
         Vec::from_iter(settings.iter().map(|cells| {
             let scores = goals.iter().map(|(at, goal)| {
                 Score::of_goal(

@@ -7,7 +7,7 @@ use super::ranking::SweepRanking;
 use measure::metrics::plain_name;
 use measure::objectives::Verdict;
 use record::Estimate;
-use std::collections::{BTreeMap, BTreeSet};
+use sorted::{SortedMap, SortedSet};
 use std::sync::OnceLock;
 
 /// The results of all cells of a sweep.
@@ -29,7 +29,7 @@ impl SweepRecord {
     pub fn new(outline: &Outline, results: Vec<CellResult>) -> Self {
         // Nearly always, all cells have the same figures.
         let groups = Vec::from_iter(results.chunk_by(|a, b| a.figures == b.figures));
-        let mut seen = BTreeSet::new();
+        let mut seen = SortedSet::new();
         let all = groups.iter().flat_map(|alike| &alike[0].figures);
         let mut figures = Vec::from_iter(all.filter(|figure| seen.insert(*figure)).cloned());
         if !outline.metrics.is_empty() {
@@ -39,7 +39,7 @@ impl SweepRecord {
         }
         let mut places: Vec<Vec<Option<usize>>> = Vec::with_capacity(results.len());
         for alike in groups {
-            let positions = BTreeMap::from_iter(alike[0].figures.iter().zip(0..));
+            let positions = SortedMap::from_iter(alike[0].figures.iter().zip(0..));
             let found = figures.iter().map(|figure| positions.get(figure).copied());
             places.extend(std::iter::repeat_n(found.collect(), alike.len()));
         }

@@ -12,6 +12,7 @@ use itertools::{Itertools, chain, izip};
 use measure::objectives::{Judgement, Verdict};
 use record::Estimate;
 use record::error::StudyError;
+use sorted::{Order, Ordered};
 use trials::conditions::Conditions;
 use trials::effort::Effort;
 use trials::ranking::{Criterion, Lead, Rationale};
@@ -209,7 +210,7 @@ fn rivals(
         .filter(is_tie)
         .partition(|point| finalists.contains(point));
     let holding = untested.into_iter().filter(|point| search.holds(point));
-    let nearest = holding.sorted_by_cached_key(|point| search.problem.distance(point).to_bits());
+    let nearest = holding.ordered_by_cached_key(|point| search.problem.distance(point).to_bits());
     chain!(
         [&search.problem.today, best],
         favourite,
@@ -294,7 +295,7 @@ fn finalists(field: &Field<'_>, is_wanted: impl Fn(&Point) -> bool) -> Vec<Point
     let may_hold = |it: &Judgement| it.verdict != Verdict::Missed && it.margin() > -1.0;
     all.extend(leading(may_hold, DOUBTFUL));
     all.extend(leading(Judgement::is_met, 1));
-    all.sort_by(|a, b| field.order(a, b).then(a.cmp(b)));
+    all.order_by(|a, b| field.order(a, b).then(a.cmp(b)));
     all.dedup();
     all
 }

@@ -9,6 +9,7 @@ use super::space::Point;
 use crate::with;
 use measure::objectives::Judgement;
 use record::error::StudyError;
+use sorted::Order;
 use std::cmp::Ordering;
 
 /// A change must bring the SLOs this much nearer. As the shortfall is a logarithm, that is about a share of the miss.
@@ -31,7 +32,7 @@ pub(super) fn descend(field: &mut Field<'_>) -> Result<(), StudyError> {
             Some((knob, best(field, goal, ends)?))
         };
         let mut knobs = Vec::from_iter((0..baseline.len()).filter_map(promise));
-        knobs.sort_by(|a, b| order(field, goal, &a.1, &b.1));
+        knobs.order_by(|a, b| order(field, goal, &a.1, &b.1));
         let knobs = Vec::from_iter(knobs.into_iter().map(|(knob, _)| knob));
         let limit = field.found.len() + problem.plan.settings as usize / problem.goals.len();
         let reached = improve(field, goal, &knobs, limit)?;

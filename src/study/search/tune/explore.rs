@@ -11,7 +11,7 @@ use measure::objectives::Judgement;
 use rand_xoshiro::Xoshiro256PlusPlus;
 use rand_xoshiro::rand_core::{Rng, SeedableRng};
 use record::error::StudyError;
-use std::collections::BTreeSet;
+use sorted::{Order, SortedSet};
 
 /// The replications of a setting at first.
 pub(super) const FIRST: u32 = 2;
@@ -79,7 +79,7 @@ fn promising(field: &Field<'_>, random: &mut Xoshiro256PlusPlus) -> Vec<Point> {
     let (space, mut known) = (&field.problem.space, field.ranked());
     let sorted = Vec::from_iter((0..field.problem.goals.len()).map(|goal| {
         let mut losses = Vec::from_iter(known.iter().map(|it| field.found[it].losses[goal]));
-        losses.sort_by(f64::total_cmp);
+        losses.order_by(f64::total_cmp);
         losses
     }));
     let ranks = |point: &Point| {
@@ -88,7 +88,7 @@ fn promising(field: &Field<'_>, random: &mut Xoshiro256PlusPlus) -> Vec<Point> {
     };
     let front = field.unbeaten(&field.select(Judgement::holds));
     let (to_beat, worst) = (Vec::from_iter(front.iter().map(ranks)), known.len() as f64);
-    known.sort_by_key(|point| !front.contains(point));
+    known.order_by_key(|point| !front.contains(point));
     known.truncate(MAX_KNOWN);
 
     let kernel = space.kernel();
@@ -110,13 +110,13 @@ fn promising(field: &Field<'_>, random: &mut Xoshiro256PlusPlus) -> Vec<Point> {
     };
 
     let mut draw = |count: usize| (random.next_u64() % count as u64) as usize;
-    let near = BTreeSet::from_iter((0..CHANGES).map(|_| {
+    let near = SortedSet::from_iter((0..CHANGES).map(|_| {
         let among = front.len().max(1 + draw(LEADERS)).min(known.len());
         changed(space, &known[draw(among)], &mut draw)
     }));
     let new = near.into_iter().filter(|it| !field.found.contains_key(it));
     let mut new = Vec::from_iter(new.map(|point| (promise(&point), point)));
-    new.sort_by(|a, b| b.0.total_cmp(&a.0));
+    new.order_by(|a, b| b.0.total_cmp(&a.0));
     new.into_iter().map(|(_, point)| point).collect()
 }
 

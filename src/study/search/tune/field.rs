@@ -13,8 +13,8 @@ use measure::wanted::Wanted;
 use model::Set;
 use record::Estimate;
 use record::error::StudyError;
+use sorted::{Order, Ordered, SortedMap};
 use std::cmp::Ordering;
-use std::collections::BTreeMap;
 use std::iter::zip;
 use trials::baseline::{Baseline, TOLERANCE};
 use trials::bench::Bench;
@@ -39,10 +39,10 @@ pub(super) struct Field<'a> {
     /// the one that meets the others, and comes closest to these.
     is_relaxed: bool,
     /// By case: the model, and how to read the goals.
-    outcomes: BTreeMap<Point, Vec<(Outcome<'a>, Vec<Formula>)>>,
+    outcomes: SortedMap<Point, Vec<(Outcome<'a>, Vec<Formula>)>>,
     /// By case: what longer runs have shown, if that tells more.
-    longer: BTreeMap<Point, Vec<Option<Judgement>>>,
-    pub(super) found: BTreeMap<Point, Found>,
+    longer: SortedMap<Point, Vec<Option<Judgement>>>,
+    pub(super) found: SortedMap<Point, Found>,
     /// The settings that a descent has moved through; empty for another search.
     pub(super) steps: Vec<Point>,
 }
@@ -71,9 +71,9 @@ impl<'a> Field<'a> {
             benches: problem.benches(assumed),
             warmups: Vec::new(),
             is_relaxed: false,
-            outcomes: BTreeMap::new(),
-            longer: BTreeMap::new(),
-            found: BTreeMap::new(),
+            outcomes: SortedMap::new(),
+            longer: SortedMap::new(),
+            found: SortedMap::new(),
             steps: Vec::new(),
         };
         let today = std::slice::from_ref(&problem.today);
@@ -109,9 +109,9 @@ impl<'a> Field<'a> {
             is_fresh: true,
             benches: self.benches.clone(),
             warmups: self.warmups.clone(),
-            outcomes: BTreeMap::new(),
-            longer: BTreeMap::new(),
-            found: BTreeMap::new(),
+            outcomes: SortedMap::new(),
+            longer: SortedMap::new(),
+            found: SortedMap::new(),
             steps: Vec::new(),
             ..*self
         }
@@ -218,7 +218,7 @@ impl<'a> Field<'a> {
     pub(super) fn limits(&self) -> Vec<Objective> {
         let cases = zip(&self.benches, &self.outcomes[&self.problem.today]);
         let all = cases.flat_map(|(bench, (today, _))| bench.baseline.limits(&today.variant));
-        let all = all.sorted_by(|a, b| b.bad_share(b.target).total_cmp(&a.bad_share(a.target)));
+        let all = all.ordered_by(|a, b| b.bad_share(b.target).total_cmp(&a.bad_share(a.target)));
         all.unique_by(Objective::metric).collect()
     }
 
@@ -312,7 +312,7 @@ impl<'a> Field<'a> {
     pub(super) fn ranked(&self) -> Vec<Point> {
         let mut all = Vec::from_iter(self.found.keys().filter(|it| !it.is_empty()).cloned());
         let shortfall = |point: &Point| self.judgement(point).gap();
-        all.sort_by(|a, b| {
+        all.order_by(|a, b| {
             shortfall(a)
                 .total_cmp(&shortfall(b))
                 .then_with(|| self.order(a, b))
@@ -330,7 +330,7 @@ impl<'a> Field<'a> {
     /// The settings for which no other is as good in all goals, by the first goal. With one goal, that is a single one.
     pub(super) fn unbeaten(&self, points: &[Point]) -> Vec<Point> {
         let mut sorted = points.to_vec();
-        sorted.sort_by(|a, b| self.order(a, b));
+        sorted.order_by(|a, b| self.order(a, b));
         let last_loss = |point: &Point| self.found[point].losses.last();
         sorted.dedup_by(|next, kept| last_loss(next) >= last_loss(kept));
         sorted

@@ -33,6 +33,7 @@ use field::Field;
 use itertools::{Itertools, chain};
 use model::{Experiment, Loaded, Set, Template};
 use problem::Problem;
+use sorted::Ordered;
 use space::{Point, TunedKnob};
 use trials::baseline::KnownWarnings;
 use trials::conditions::Conditions;
@@ -276,7 +277,7 @@ fn consequences(
     };
     let points = chain([answer, today], runner_up)
         .unique()
-        .sorted_by_key(|point| (*point != answer, rank(point)));
+        .ordered_by_key(|point| (*point != answer, rank(point)));
     let columns = Vec::from_iter(points.map(|point| {
         let name = match point {
             _ if point == today => "no change",

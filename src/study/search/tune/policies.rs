@@ -15,6 +15,7 @@ use model::{
     endpoint_kind,
 };
 use record::error::StudyError;
+use sorted::Ordered;
 use trials::progress::Progress;
 
 const SLOW_CALL: &str = "circuit_breaker.slow_call";
@@ -116,7 +117,12 @@ impl Policies {
         let (model, sites) = (&loaded.model, call_sites(&loaded.model));
         let with = |set| template.assuming(&[file.sets, &[set]].concat());
         let (mut axes, mut knobs, mut spared) = (String::new(), Vec::new(), Vec::new());
-        for id in sites.iter().filter_map(|site| site.policy).sorted().dedup() {
+        for id in sites
+            .iter()
+            .filter_map(|site| site.policy)
+            .ordered()
+            .dedup()
+        {
             let calls = || sites.iter().filter(|site| site.policy == Some(id));
             let [writes, unknown] = [Some(EndpointKind::Write), None].map(|kind| {
                 let own = calls().filter(|call| endpoint_kind(model, call.target) == kind);
@@ -248,7 +254,7 @@ fn candidates(setting: &Setting, baseline: Amount) -> Vec<Amount> {
     };
     all.insert(0, baseline);
     let distinct = all.into_iter().unique_by(Amount::to_string);
-    Vec::from_iter(distinct.sorted_by(|a, b| a.value().total_cmp(&b.value())))
+    Vec::from_iter(distinct.ordered_by(|a, b| a.value().total_cmp(&b.value())))
 }
 
 /// Whether more requests may be sent twice with the new value.

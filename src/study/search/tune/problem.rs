@@ -13,8 +13,8 @@ use measure::objectives::objectives_of;
 use measure::wanted::Wanted;
 use model::{Experiment, Loaded, Model, Scenario, Set, Template};
 use record::error::StudyError;
+use sorted::SortedMap;
 use std::cell::RefCell;
-use std::collections::BTreeMap;
 use trials::bench::Bench;
 use trials::effort::Effort;
 use trials::fairness::changes_conditions;
@@ -43,7 +43,7 @@ pub(super) struct Problem<'a> {
     /// The replications of a finalist, and the first ones of a confirmation.
     pub(super) replications: u32,
     /// The settings whose model is not valid, with the reason.
-    pub(super) invalid: RefCell<BTreeMap<Point, String>>,
+    pub(super) invalid: RefCell<SortedMap<Point, String>>,
     pub(super) warnings: Vec<String>,
     /// The scenarios that set a tuned value, and so are no cases.
     left_out: Vec<Scenario>,

@@ -10,6 +10,7 @@ use crate::with;
 use itertools::Itertools;
 use model::{Axis, Experiment, Sampling, Set};
 use record::error::StudyError;
+use sorted::Order;
 use trials::quantity::{ValueType, number, significant};
 
 /// A sampled range has this many steps.
@@ -72,7 +73,7 @@ impl<'a> Space<'a> {
             }
             if !is_zip && is_ordered {
                 let size = |value: &String| number(value).unwrap_or_default();
-                values.sort_by(|a, b| size(a).total_cmp(&size(b)));
+                values.order_by(|a, b| size(a).total_cmp(&size(b)));
             }
             if !is_zip || dimensions.is_empty() {
                 let len = values.len();

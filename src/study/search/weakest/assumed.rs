@@ -10,6 +10,7 @@ use crate::assumptions::{End, left_open, try_ends};
 use crate::catalogue::{Entry, SECTION};
 use model::{Alternatives, Assumption, Loaded, Set};
 use record::error::StudyError;
+use sorted::Order;
 use std::collections::BTreeMap;
 use trials::effort::FAR_MISSED;
 use trials::evaluate::fill;
@@ -37,7 +38,7 @@ pub(super) fn depends(
         let used = search.tested(set).map(|it| (1.0 - it.margin()).max(0.01));
         used.map_or(f64::MAX, |used| libm::log(used).abs())
     };
-    sets.sort_by(|a, b| distance(a).total_cmp(&distance(b)));
+    sets.order_by(|a, b| distance(a).total_cmp(&distance(b)));
     let runs = staged.budget(BUDGET) / staged.usual.events.max(1);
     let count = (runs as usize / ends.max(1)).max(MIN_SETS).min(sets.len());
     let mut retry = Retry {

@@ -11,7 +11,7 @@ use measure::key::Figure;
 use measure::objectives::{Judged, Verdict, WORST};
 use policy::config::LayerConfig::{CircuitBreaker, ClientThrottle, ConcurrencyLimit};
 use record::error::StudyError;
-use std::collections::BTreeMap;
+use sorted::SortedMap;
 use trials::baseline::Baseline;
 use trials::bench::OVERHEAD;
 use trials::effort::{Effort, FAR_MISSED};
@@ -38,7 +38,7 @@ pub(super) struct Usual {
     pub(super) baseline: Baseline,
     margins: Vec<f64>,
     /// The margins at a glance, by when its measured part begins. A glance at faults has the same requests.
-    glanced: BTreeMap<Duration, Vec<f64>>,
+    glanced: SortedMap<Duration, Vec<f64>>,
     attempts: f64,
     /// Whether policies may open and close while calls fail, so that a loss has to be measured for longer.
     pub(super) swings: bool,
@@ -72,7 +72,7 @@ impl Usual {
                 )
             }),
             margins: judgement.each.iter().map(|it| it.margin).collect(),
-            glanced: BTreeMap::new(),
+            glanced: SortedMap::new(),
             attempts: most_attempts(calm),
             rates,
         })
@@ -102,7 +102,7 @@ impl Staged<'_> {
             return Ok(());
         }
         let stages = entries.iter().filter_map(|it| self.stage.glance(&[it]));
-        for (settled, stage) in BTreeMap::from_iter(stages.map(|it| (it.settled, it))) {
+        for (settled, stage) in SortedMap::from_iter(stages.map(|it| (it.settled, it))) {
             if let Some(calm) = self.on(stage).test(&[], Effort::ONCE)? {
                 let margins = calm.judgement.each.iter().map(|it| it.margin);
                 self.usual.glanced.insert(settled, margins.collect());

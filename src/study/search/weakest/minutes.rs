@@ -7,8 +7,8 @@ use super::subject::Subject;
 use crate::catalogue::{Entry, Rate, YEAR, manual_recovery};
 use itertools::Itertools;
 use model::Sources;
+use sorted::SortedSet;
 use stats::Summary;
-use std::collections::BTreeSet;
 
 /// Faults that are there for a smaller share of the time hardly ever make two weaknesses overlap.
 const FREQUENT: f64 = 0.002;
@@ -65,7 +65,7 @@ pub(super) struct Ledger<'a> {
     search: &'a Search<'a>,
     subject: usize,
     entries: &'a [Entry],
-    weaknesses: BTreeSet<&'a Faults>,
+    weaknesses: SortedSet<&'a Faults>,
     /// The entries that are often there, with their shares of the time.
     frequent: Vec<(usize, f64)>,
     manual_recovery_s: f64,
@@ -87,7 +87,7 @@ impl<'a> Ledger<'a> {
             search,
             subject: 0,
             entries,
-            weaknesses: BTreeSet::from_iter(search.minimal(Effect::Hurts).concat()),
+            weaknesses: SortedSet::from_iter(search.minimal(Effect::Hurts).concat()),
             frequent: frequent.collect(),
             manual_recovery_s: manual_recovery(sources).0,
             scale,

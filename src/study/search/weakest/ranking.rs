@@ -15,6 +15,7 @@ use itertools::Itertools;
 use measure::objectives::Verdict;
 use model::Loaded;
 use record::error::StudyError;
+use sorted::Order;
 use std::collections::BTreeMap;
 use trials::effort::FAR_MISSED;
 
@@ -45,7 +46,7 @@ impl<'a> Ranking<'a> {
         let name = |set: &[usize]| name(search.examiner.entries(set));
         let totals = BTreeMap::from_iter(ledgers.iter().map(|it| (&it.subject().name, it.total())));
         let used = |it: &Ledger<'_>| it.weight(totals[&it.subject().name].mean);
-        ledgers.sort_by(|a, b| used(b).total_cmp(&used(a)));
+        ledgers.order_by(|a, b| used(b).total_cmp(&used(a)));
         let mut ranked = Vec::new();
         for (number, group) in search.minimal(Effect::Hurts).into_iter().enumerate() {
             for set in group {
@@ -56,7 +57,7 @@ impl<'a> Ranking<'a> {
                 ranked.push((weight, ledger.odds(set).share, ledger, number, set));
             }
         }
-        ranked.sort_by(|a, b| b.0.total_cmp(&a.0).then(b.1.total_cmp(&a.1)));
+        ranked.order_by(|a, b| b.0.total_cmp(&a.0).then(b.1.total_cmp(&a.1)));
         if ranked.len() > MAX_LISTED {
             let more = ranked.len() - MAX_LISTED;
             record.warnings.push(format!(
@@ -107,7 +108,7 @@ impl<'a> Ranking<'a> {
             }
         }
         (record.tolerated)
-            .sort_by(|a, b| b.bad_minutes_per_year.total_cmp(&a.bad_minutes_per_year));
+            .order_by(|a, b| b.bad_minutes_per_year.total_cmp(&a.bad_minutes_per_year));
         let unclear = search.minimal(Effect::Unclear);
         record.unclear = unclear.iter().map(|group| name(group[0])).collect();
         record.coverage.clone_from(&search.coverage);
@@ -157,7 +158,7 @@ impl<'a> Ranking<'a> {
         let missed = judgement.only(|it| it.one.verdict == Verdict::Missed);
         let mut missed = missed.shown();
         // Where requests fail, the latency of the others is beside the point.
-        missed.sort_by_key(|one| !one.objective.is_least());
+        missed.order_by_key(|one| !one.objective.is_least());
         let services = &self.loaded.model.services;
         let parts = entries.iter().map(|entry| Part {
             name: entry.label(),
@@ -337,7 +338,7 @@ impl<'a> Ranking<'a> {
         };
         let mut wanted = Vec::from_iter(self.search.tolerated().filter(has_threshold));
         // The surge of all workloads comes first, those of single ones last.
-        wanted.sort_by_key(|at| {
+        wanted.order_by_key(|at| {
             let entry = &examiner.entries[*at];
             match entry.kind {
                 Kind::Surge if entry.hits.len() > 1 => 0,
@@ -362,7 +363,7 @@ impl<'a> Ranking<'a> {
         record.thresholds = found.into_values().collect();
         record
             .thresholds
-            .sort_by(|a, b| factor(a).total_cmp(&factor(b)));
+            .order_by(|a, b| factor(a).total_cmp(&factor(b)));
         outcome
     }
 }

@@ -8,6 +8,7 @@ use record::keywords;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
+use sorted::Order;
 use std::collections::BTreeMap;
 
 keywords! {
@@ -138,7 +139,7 @@ impl Weakest {
         }
         let weight = |it: &&Weakness| it.budget_share.unwrap_or(it.bad_minutes_per_year);
         let minutes = |group: &[&Weakness]| group.iter().map(weight).sum::<f64>();
-        groups.sort_by(|a, b| minutes(b).total_cmp(&minutes(a)));
+        groups.order_by(|a, b| minutes(b).total_cmp(&minutes(a)));
         groups
     }
 }

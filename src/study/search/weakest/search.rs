@@ -9,6 +9,7 @@ use super::staged::Tested;
 use crate::catalogue::{Entry, Kind, Mirrors, Shape};
 use itertools::Itertools;
 use record::error::StudyError;
+use sorted::{Order, Ordered};
 use std::collections::BTreeMap;
 
 /// The events for single faults, for pairs, and for each larger size.
@@ -50,7 +51,7 @@ impl<'a> Search<'a> {
         let entries = &self.examiner.entries;
         let shares = Vec::from_iter(entries.iter().map(|entry| Odds::of(&[entry], 1.0).share));
         let mut parts = Vec::from_iter(0..entries.len());
-        parts.sort_by(|a, b| shares[*b].total_cmp(&shares[*a]));
+        parts.order_by(|a, b| shares[*b].total_cmp(&shares[*a]));
         let (mut outcome, mut is_complete) = (Ok(()), true);
         for size in 1..=max_faults + 1 {
             let is_wanted = size <= max_faults && outcome.is_ok() && is_complete;
@@ -130,7 +131,7 @@ impl<'a> Search<'a> {
             (*first, *sum) = ((*first).min(set), *sum + share(set) * reach);
         }
         let mut order = Vec::from_iter(shapes.keys().copied());
-        order.sort_by(|a, b| shapes[b].1.total_cmp(&shapes[a].1));
+        order.order_by(|a, b| shapes[b].1.total_cmp(&shapes[a].1));
         let (examiner, size) = (&self.examiner, sets[0].len());
         let budget = BUDGETS[size.min(BUDGETS.len()) - 1];
         let work = if size == 1 {
@@ -189,7 +190,7 @@ impl<'a> Search<'a> {
                 groups.entry((set.len(), *shape)).or_default().push(set);
             }
         }
-        groups.into_values().sorted().collect()
+        groups.into_values().ordered().collect()
     }
 
     /// The single faults that were tried, and are no weakness.
@@ -213,7 +214,7 @@ fn pool(parts: usize, size: usize) -> usize {
 
 /// All subsets of a size, each rising.
 fn subsets(parts: &[usize], size: usize) -> Vec<Faults> {
-    parts.iter().copied().sorted().combinations(size).collect()
+    parts.iter().copied().ordered().combinations(size).collect()
 }
 
 /// The sum, over all subsets of a size, of the product of their values.

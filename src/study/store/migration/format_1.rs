@@ -4,6 +4,7 @@ use crate::output::ownership::{ResultFiles, ResultKind};
 use crate::output::read_json;
 use search::hash::sha256;
 use serde_json::Value;
+use sorted::Order;
 use std::fs;
 use std::path::Path;
 use std::time::Duration;
@@ -36,7 +37,7 @@ pub(crate) fn files(folder: &Path, kind: ResultKind, value: &Value) -> Option<Re
         fixed.into_iter().any(|own| own == name) || kind.was_chart(name)
     };
     let mut names: Vec<String> = found.filter(known).collect();
-    names.sort();
+    names.order();
     let written = fs::metadata(folder.join(kind.file())).and_then(|meta| meta.modified());
     let written = written.ok()?;
     let is_intact = |name: &&String| {

@@ -4,12 +4,12 @@
 //! that cannot be read is run again.
 
 use crate::output::{read_json, write_files};
-use itertools::Itertools;
 use measure::json::to_json;
 use record::error::StudyError;
 use search::sweep::design::SweepDesign;
 use search::sweep::{CellResult, Cells, Outline};
 use serde::{Deserialize, Serialize};
+use sorted::Ordered;
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -119,7 +119,7 @@ impl CellStore {
             let name = path.file_name().and_then(|name| name.to_str());
             name.is_some_and(|name| name.starts_with("shard-") && name.ends_with(".json"))
         };
-        let paths = entries.map(|entry| entry.path()).filter(is_shard).sorted();
+        let paths = entries.map(|entry| entry.path()).filter(is_shard).ordered();
         paths
             .map(|path| (path.clone(), ShardRecord::read(&path)))
             .collect()

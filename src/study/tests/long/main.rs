@@ -4,6 +4,7 @@ mod broken;
 #[path = "../study/diagnosis/case.rs"]
 mod case;
 mod fixes;
+mod incidents;
 mod invariance;
 mod systems;
 

@@ -4,6 +4,7 @@ mod common_random_numbers;
 mod diagnosis;
 mod doubts;
 mod figures;
+mod incidents;
 mod lost_work;
 mod meaning;
 mod memory;

@@ -13,6 +13,7 @@ use record::Verdict;
 use record::consequences::{
     Advantage, Choice, Consequence, Consequences, Effect, RunCount, Subject, TableColumn, WorstRuns,
 };
+use sorted::Order;
 use std::collections::BTreeMap;
 
 /// A table has dozens of rows, of which few may differ by chance.
@@ -55,7 +56,7 @@ pub fn consequences_of(
         all.iter_mut().for_each(|it| it.is_shown |= it.is_main);
     }
     let mut rows = Vec::from_iter(all.into_iter().filter(|it| it.is_shown).map(|it| it.row));
-    rows.sort_by_key(|row| {
+    rows.order_by_key(|row| {
         (
             row.scenario.is_none(),
             row.scenario,

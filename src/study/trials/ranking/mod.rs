@@ -18,6 +18,7 @@ pub use record::ranking::{
 pub use score::Score;
 
 use cost::Cost;
+use sorted::Order;
 
 /// The significance level of the test of one criterion. With one goal, nine criteria are tested, so Bonferroni's correction divides 5 % by 9.
 /// It does not depend on the number of settings, so that the same two get the same test among any others.
@@ -57,7 +58,7 @@ impl Ranks {
                     f64::INFINITY
                 }
             };
-            group.sort_by(|a, b| distance(&all[*a]).total_cmp(&distance(&all[*b])));
+            group.order_by(|a, b| distance(&all[*a]).total_cmp(&distance(&all[*b])));
         }
         Self::explained(all, groups)
     }
@@ -120,7 +121,7 @@ fn order(all: &[Contender]) -> Vec<usize> {
     let mut open = vec![(Vec::from_iter(0..all.len()), 0)];
     while let Some((mut group, at)) = open.pop() {
         if group.len() < 2 || at == all[0].scores.len() {
-            group.sort_by(|a, b| all[*a].distance.total_cmp(&all[*b].distance));
+            group.order_by(|a, b| all[*a].distance.total_cmp(&all[*b].distance));
             order.extend(group);
             continue;
         }

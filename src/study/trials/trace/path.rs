@@ -7,6 +7,7 @@
 
 use super::record::{Span, SpanKind, Spent};
 use record::edge;
+use sorted::Order;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
@@ -25,7 +26,7 @@ pub(super) fn spent(spans: &[Span]) -> Vec<Spent> {
         let mut own = 0;
         let mut below: Vec<usize> = children[index].clone();
         below.retain(|&child| spans[child].start_ns < to && spans[child].end_ns > from);
-        below.sort_by_key(|&child| {
+        below.order_by_key(|&child| {
             let span = &spans[child];
             // Of those that end at the same time, prefers those that were still needed, and then those that
             // began late.
@@ -63,7 +64,7 @@ pub(super) fn spent(spans: &[Span]) -> Vec<Spent> {
             ns,
         })
         .collect();
-    spent.sort_by_key(|spent| Reverse(spent.ns));
+    spent.order_by_key(|spent| Reverse(spent.ns));
     spent
 }
 

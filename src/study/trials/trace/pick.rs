@@ -5,6 +5,7 @@ use super::record::{Chosen, Ended};
 use clock::{Duration, Instant};
 use itertools::Itertools;
 use policy::Outcome;
+use sorted::Order;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -74,7 +75,7 @@ impl Picker {
         let slow = self.slow.iter().rev();
         let slow = slow.map(|(_, Reverse(request))| (*request, Chosen::Slowest));
         let mut kinds: Vec<&EvenSample> = self.failures.values().collect();
-        kinds.sort_by_key(|kind| Reverse(kind.seen));
+        kinds.order_by_key(|kind| Reverse(kind.seen));
         let mut shares = vec![0; kinds.len()];
         let rounds = kinds.iter().map(|kind| kind.kept.len()).max().unwrap_or(0);
         let turns = |round| kinds.iter().positions(move |kind| round < kind.kept.len());
@@ -83,7 +84,7 @@ impl Picker {
         }
         let taken = kinds.iter().zip(shares);
         let mut failed: Vec<_> = taken.flat_map(|(kind, share)| kind.take(share)).collect();
-        failed.sort_unstable();
+        failed.order();
         let failed = failed.into_iter().map(|request| (request, Chosen::Failed));
         slow.chain(failed).collect()
     }

@@ -4,6 +4,7 @@ use super::path;
 use super::record::{Chosen, Event, Span, SpanKind, Trace};
 use clock::Instant;
 use policy::Outcome;
+use sorted::Order;
 
 /// The maximum number of spans in a trace: a handler that does something a million times is cut short.
 const MAX_SPANS: usize = 10_000;
@@ -196,7 +197,7 @@ fn joined(mut spans: Vec<Span>) -> Vec<Span> {
             span.outcome = call.outcome.take();
             span.refused_by = call.refused_by.take();
             span.events.append(&mut call.events);
-            span.events.sort_by_key(|event| event.at_ns);
+            span.events.order_by_key(|event| event.at_ns);
             kept[number as usize] = span;
             numbers.push(number);
             continue;

@@ -18,6 +18,7 @@
 use engine::{Keyed, stream_key};
 use rand_distr::weighted::WeightedIndex;
 use rand_distr::{Bernoulli, Distribution, Uniform};
+use sorted::Order;
 use std::collections::BTreeMap;
 
 /// Share of calls at depth 0, 1, … that lead to further calls, in per mille. The last one holds for all deeper calls.
@@ -129,7 +130,7 @@ impl Graph {
         }
         // Callers before callees.
         let mut order: Vec<usize> = (0..self.nodes.len()).collect();
-        order.sort_by_key(|&node| (self.nodes[node].kind, self.nodes[node].depth));
+        order.order_by_key(|&node| (self.nodes[node].kind, self.nodes[node].depth));
         for node in order {
             let rate = self.nodes[node].rate;
             for call in 0..self.nodes[node].calls.len() {
@@ -143,7 +144,7 @@ impl Graph {
     pub fn sums(&self, of: impl Fn(&Node) -> f64) -> Vec<f64> {
         let mut sums = vec![0.0; self.nodes.len()];
         let mut order: Vec<usize> = (0..self.nodes.len()).collect();
-        order.sort_by_key(|&node| {
+        order.order_by_key(|&node| {
             std::cmp::Reverse((self.nodes[node].kind, self.nodes[node].depth))
         });
         for node in order {

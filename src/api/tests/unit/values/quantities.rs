@@ -1,22 +1,31 @@
 //! Tests of `values::quantities`.
 
-use clock::Duration;
+use std::fmt::Debug;
+use std::str::FromStr;
 use stormglass_api::values::quantities::*;
+
+/// The value with its private number.
+fn read<T: FromStr<Err: Debug> + Debug>(text: &str) -> String {
+    format!("{:?}", text.parse::<T>().unwrap())
+}
 
 #[test]
 fn quantities_are_written_as_in_models() {
-    assert_eq!("2%".parse(), Ok(Share(0.02)));
-    assert_eq!("0.5".parse(), Ok(Share(0.5)));
-    assert_eq!("150/s".parse(), Ok(Rate(150.0)));
-    assert_eq!("30/min".parse(), Ok(Rate(0.5)));
+    assert_eq!(read::<Share>("2%"), "Share(0.02)");
+    assert_eq!(read::<Share>("0.5"), "Share(0.5)");
+    assert_eq!(read::<Rate>("150/s"), "Rate(150.0)");
+    assert_eq!(read::<Rate>("30/min"), "Rate(0.5)");
     for (text, ms) in [
         ("1.5s", 1500),
         ("2m", 120_000),
         ("10 s", 10_000),
         (".5s", 500),
     ] {
-        let expected = PositiveDuration(Duration::from_millis(ms));
-        assert_eq!(text.parse(), Ok(expected));
+        let expected = clock::Duration::from_millis(ms);
+        assert_eq!(
+            read::<PositiveDuration>(text),
+            format!("PositiveDuration({expected:?})")
+        );
     }
     for wrong in ["", "0", "-1", "101%", "x%", "NaN"] {
         assert!(wrong.parse::<Share>().is_err(), "{wrong}");

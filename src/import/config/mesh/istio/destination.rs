@@ -11,7 +11,7 @@ use crate::envoy::time;
 use crate::kubernetes;
 use crate::mesh::cluster::{Cluster, namespace};
 use crate::proxies::routes::Labels;
-use std::collections::BTreeMap;
+use sorted::{Order, SortedMap};
 use system::notation::{Balancer, FlowMap, MAX_COUNT};
 use system::{Origin, System};
 
@@ -41,7 +41,7 @@ pub(super) fn add_sites(service: &str, rule: &Node, system: &mut System) {
 pub(super) struct Destinations<'a> {
     cluster: &'a Cluster<'a>,
     /// The rules for one service, by its name.
-    rules: BTreeMap<String, Vec<&'a Node>>,
+    rules: SortedMap<String, Vec<&'a Node>>,
     /// The rules for all hosts with an ending, the longest first.
     wildcards: Vec<(&'a str, &'a Node)>,
 }
@@ -57,7 +57,7 @@ pub(super) struct Traffic<'a> {
 
 impl<'a> Destinations<'a> {
     pub(super) fn new(cluster: &'a Cluster<'a>, system: &mut System) -> Self {
-        let (mut rules, mut wildcards) = (BTreeMap::<_, Vec<_>>::new(), Vec::new());
+        let (mut rules, mut wildcards) = (SortedMap::<_, Vec<_>>::new(), Vec::new());
         for rule in cluster.of_kind("DestinationRule") {
             let host = rule.at("spec.host");
             if rule.at("spec.workloadSelector").exists() {
@@ -81,7 +81,7 @@ impl<'a> Destinations<'a> {
                 rule.dismiss_all();
             }
         }
-        wildcards.sort_by_key(|(ending, _)| std::cmp::Reverse(ending.len()));
+        wildcards.order_by_key(|(ending, _)| std::cmp::Reverse(ending.len()));
         Self {
             cluster,
             rules,

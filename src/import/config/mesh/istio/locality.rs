@@ -4,7 +4,7 @@
 use crate::document::Node;
 use crate::document::Notes;
 use crate::illegal::note_illegal;
-use std::collections::BTreeSet;
+use sorted::SortedSet;
 use system::System;
 use system::machines::Kind;
 
@@ -29,7 +29,7 @@ impl Locality {
             });
         Self {
             of_mesh,
-            zones: BTreeSet::from_iter(zones).len(),
+            zones: SortedSet::from_iter(zones).len(),
         }
     }
 

@@ -24,8 +24,8 @@ use crate::proxies::routes::{self, Route, Target};
 use destination::Destinations;
 use failures::{Fault, retries};
 use locality::Locality;
+use sorted::{Order, SortedSet};
 use std::cell::RefCell;
-use std::collections::BTreeSet;
 use system::notation::names;
 use system::{Origin, Paths, System};
 
@@ -63,7 +63,7 @@ pub(super) struct Istio<'a> {
     /// Whether there are rules for sidecars, so that pods have them unless their manifests say otherwise.
     has_rules: bool,
     /// The services to which one of its routes leads.
-    targeted: RefCell<BTreeSet<String>>,
+    targeted: RefCell<SortedSet<String>>,
 }
 
 impl<'a> Istio<'a> {
@@ -120,7 +120,7 @@ impl<'a> Istio<'a> {
                 vec![Route::new(node, vec![Paths::all()], vec![target])]
             });
         }
-        guessed.sort();
+        guessed.order();
         guessed.dedup();
         let text = "no manifest says whether they have Istio's sidecar; as there are rules for sidecars, they are \
                     assumed to. Import the Namespace, too";

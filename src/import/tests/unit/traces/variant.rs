@@ -1,6 +1,6 @@
 //! Tests of `traces::variant`.
 
-use std::collections::BTreeMap;
+use sorted::SortedMap;
 use traces::requests::Target;
 use traces::variant::*;
 
@@ -24,7 +24,7 @@ fn a_subset_of_the_calls_is_the_same_variant() {
     };
     let mut all = variant("abcd", 2);
     assert!(all.take_in(&mut variant("acd", 1)));
-    assert_eq!(all.stages[1].times, BTreeMap::from([(0, 1), (1, 2)]));
+    assert_eq!(all.stages[1].times, SortedMap::from([(0, 1), (1, 2)]));
     assert_eq!(all.weight, 3);
     assert!(!all.take_in(&mut variant("acb", 1)));
     assert!(!all.take_in(&mut variant("", 1)));

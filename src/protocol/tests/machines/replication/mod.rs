@@ -19,14 +19,10 @@
 //! If a seed fails, it is run again with a trace, whose end is in the panic message.
 
 mod alone;
-#[cfg(any(feature = "paxos", feature = "raft"))]
 mod broken;
-#[cfg(feature = "raft")]
 mod elections;
-#[cfg(feature = "paxos")]
 mod paxos;
 mod primary_backup;
-#[cfg(feature = "raft")]
 mod raft;
 mod rules;
 mod swarm;

@@ -100,7 +100,6 @@ pub(crate) fn violations(seed: u64, kind: Kind) -> Vec<Violation> {
 }
 
 /// The totals and the last events of a run.
-#[cfg(any(feature = "paxos", feature = "raft"))]
 pub(crate) fn transcript(seed: u64, kind: Kind) -> (Totals, Vec<String>) {
     let trace = true;
     let settings = Settings {

@@ -2,6 +2,7 @@
 //! colour. Positions on the page are computed elsewhere.
 
 use crate::units;
+use sorted::Order;
 use study::Unit;
 use study::objectives::Verdict;
 use study::record::Estimate;
@@ -121,7 +122,7 @@ impl Shade {
 
 /// Bands in the order in which they begin, with their names; a name that repeats is shown once.
 pub(crate) fn named(mut bands: Vec<&Band>) -> Vec<(&Band, String)> {
-    bands.sort_by(|a, b| a.from.total_cmp(&b.from));
+    bands.order_by(|a, b| a.from.total_cmp(&b.from));
     let named = bands.iter().enumerate().map(|(at, band)| {
         let same = |other: &&&Band| other.label == band.label;
         let label = match bands.iter().filter(same).count() {

@@ -4,7 +4,7 @@ use std::f64::consts::TAU;
 
 /// The look of the line with this index. The first eight all differ in their markers.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Pattern(pub(crate) usize);
+pub struct Pattern(pub usize);
 
 impl Pattern {
     /// The lengths of a dash and of a gap, in widths of the line; `None` for a solid line.

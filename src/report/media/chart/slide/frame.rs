@@ -14,6 +14,7 @@ use plotters::coord::types::RangedCoordf64;
 use plotters::element::{Drawable, PointCollection};
 use plotters::prelude::*;
 use plotters::style::text_anchor::HPos;
+use sorted::Order;
 use std::ops::Range;
 
 /// The smallest space between two labels of an axis.
@@ -104,7 +105,7 @@ impl<'a> Frame<'a> {
         // Zero has priority, unless it lies between two ends: alone, it would show no scale.
         let is_around_zero = ticks.first().is_some_and(|(value, _)| *value < 0.0);
         let (lowest, highest) = extent(ticks.iter().map(|(value, _)| *value));
-        ticks.sort_by_key(|(value, _)| {
+        ticks.order_by_key(|(value, _)| {
             (
                 !(is_around_zero && [lowest, highest].contains(value)),
                 *value != 0.0,

@@ -1,6 +1,7 @@
 //! Places labels without overlaps, and shortens them only if there is no room, so that they stay readable.
 
 use paint::font::{self, width};
+use sorted::Order;
 use std::cmp::Reverse;
 
 /// Text is made smaller, down to this factor, before it is shortened.
@@ -64,8 +65,9 @@ pub fn abridged(names: &[&str], fits: impl Fn(&str) -> bool) -> Vec<String> {
         let telling = Vec::from_iter(telling);
         let mut order =
             Vec::from_iter((0..parts.len().saturating_sub(1)).filter(|at| !telling.contains(at)));
-        order
-            .sort_by_key(|at| Reverse(names.iter().filter(|other| has(other, parts[*at])).count()));
+        order.order_by_key(|at| {
+            Reverse(names.iter().filter(|other| has(other, parts[*at])).count())
+        });
         let mut text = (*name).to_owned();
         for at in order {
             if fits(&text) {
@@ -108,7 +110,7 @@ pub fn wrap(text: &str, size: f64, room: f64, most: usize) -> Vec<String> {
 /// `low..=high` if they all fit. Returns the new heights in the order of the old ones.
 pub fn spread(wanted: &[f64], gap: f64, low: f64, high: f64) -> Vec<f64> {
     let mut order: Vec<usize> = (0..wanted.len()).collect();
-    order.sort_by(|&a, &b| wanted[a].total_cmp(&wanted[b]).then(a.cmp(&b)));
+    order.order_by(|&a, &b| wanted[a].total_cmp(&wanted[b]).then(a.cmp(&b)));
 
     // Least squares under the condition "each at least `gap` below the last": neighbours that overlap form a
     // pool, and each pool is placed around the mean of its members' wanted heights.

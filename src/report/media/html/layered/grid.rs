@@ -2,6 +2,7 @@
 
 use super::{Spacing, rising};
 use itertools::Itertools;
+use sorted::{Order, Ordered};
 use std::collections::BTreeMap;
 
 /// The number of sweeps over all layers in each direction; more sweeps changed nothing on the largest models.
@@ -76,7 +77,7 @@ impl Grid {
     fn walk(&self) -> Vec<usize> {
         let mut seen = vec![false; self.layer.len()];
         let mut all = Vec::with_capacity(self.layer.len());
-        for start in (0..self.layer.len()).sorted_by_key(|cell| self.layer[*cell]) {
+        for start in (0..self.layer.len()).ordered_by_key(|cell| self.layer[*cell]) {
             let mut stack = vec![start];
             while let Some(cell) = stack.pop() {
                 if !std::mem::replace(&mut seen[cell], true) {
@@ -107,7 +108,7 @@ impl Grid {
                         n => sum / n as f64,
                     }
                 };
-                self.rows[row].sort_by(|a, b| weight(*a).total_cmp(&weight(*b)));
+                self.rows[row].order_by(|a, b| weight(*a).total_cmp(&weight(*b)));
                 self.exchange(row, &mut place);
             }
             let crossings = self.crossings();

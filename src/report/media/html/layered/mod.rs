@@ -9,6 +9,7 @@ mod grid;
 
 use grid::Grid;
 use itertools::Itertools;
+use sorted::Ordered;
 
 /// Distances, in the units of the drawing.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -71,7 +72,7 @@ fn turned(count: usize, edges: &[(usize, usize)]) -> Vec<bool> {
             entered[*to] += 1;
         }
     }
-    let starts = (0..count).sorted_by_key(|node| entered[*node] > 0);
+    let starts = (0..count).ordered_by_key(|node| entered[*node] > 0);
     let mut turned = vec![false; edges.len()];
     // 0: not visited, 1: on the current path, 2: done.
     let mut state = vec![0u8; count];

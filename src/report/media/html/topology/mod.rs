@@ -9,6 +9,7 @@ use crate::units::{count, joined, percent};
 use maud::{Html, html};
 use paint::font::width as text_width;
 use shape::{Shape, circle, curve};
+use sorted::Order;
 use study::record::{Link, LinkKind, Node, NodeKind, Topology};
 
 /// The least and the largest width of a box, in the drawing's units, which are those of its text.
@@ -138,7 +139,7 @@ pub fn without_legend(note: &str, boxes: &[NodeBox], links: &[Edge]) -> Html {
         .collect();
     // The edges with most failures are drawn on top, and get their labels first.
     let mut above: Vec<usize> = (0..arrows.len()).collect();
-    above.sort_by(|a, b| arrows[*a].share().total_cmp(&arrows[*b].share()));
+    above.order_by(|a, b| arrows[*a].share().total_cmp(&arrows[*b].share()));
     let mut labelled = vec![false; arrows.len()];
     let mut taken: Vec<(f64, f64)> = Vec::new();
     let failing = above.iter().rev();

@@ -11,7 +11,7 @@
 use super::crossing::{Reading, Side, zero_crossing};
 use crate::rounded;
 use measure::objectives::Verdict;
-use std::collections::BTreeMap;
+use sorted::{Order, SortedMap};
 use trials::threshold::bracket;
 
 /// The maximum number of tested loads.
@@ -209,7 +209,7 @@ fn halved(wanted: &Requirements, tried: &[Tried]) -> Option<Candidate> {
     let around = low.unwrap_or(0.0)..=high?;
     let mut loads: Vec<f64> = tried.iter().map(|tried| tried.load).collect();
     loads.retain(|load| around.contains(load));
-    loads.sort_by(f64::total_cmp);
+    loads.order_by(f64::total_cmp);
     let gaps = loads.windows(2).map(|pair| (pair[0], pair[1] - pair[0]));
     let (from, gap) = gaps.max_by(|a, b| a.1.total_cmp(&b.1))?;
     let is_wide = gap > WIDE.max(wanted.within) * around.end();
@@ -245,7 +245,7 @@ pub fn test<E>(
     // Most loads need fewer replications than those that make a verdict nearly certain.
     let first = |next: &Candidate| (next.need / 2).clamp(wanted.first, wanted.most);
     let mut open = Vec::from_iter(loads.iter().map(first).enumerate());
-    let mut tried = BTreeMap::new();
+    let mut tried = SortedMap::new();
     for look in 0..MAX_TESTS_PER_LOAD {
         if open.is_empty() {
             break;

@@ -26,6 +26,7 @@ mod steps;
 use super::change::{Change, Id, Lever, Step};
 use super::leads::Leads;
 use diagnosis::Effort;
+use sorted::Order;
 
 pub(crate) use keys::{Setting, policy_settings};
 use model::{Loaded, Model, conflicts, rough_idle_time_ns};
@@ -136,7 +137,7 @@ pub fn levers(loaded: &Loaded, leads: &Leads) -> Vec<Lever> {
     let weight = |owner: &Owner| leads.weight_at(&owner.path, &owner.places);
     let mut owners = Owner::all(loaded);
     owners.retain(|owner| weight(owner) > 0.0);
-    owners.sort_by(|a, b| weight(b).total_cmp(&weight(a)));
+    owners.order_by(|a, b| weight(b).total_cmp(&weight(a)));
     of_owners(loaded, leads, owners.into_iter().take(MAX_OWNERS))
 }
 

@@ -7,6 +7,7 @@ use crate::cure::change::Lever;
 use itertools::Itertools;
 use model::{CANCELS, Set};
 use serde_json::Value;
+use sorted::Ordered;
 
 /// Swaps two layers that are next to each other. A preset keeps the order of its library.
 pub(super) fn layers(site: &Site<'_>) -> Vec<Lever> {
@@ -55,7 +56,7 @@ pub(super) fn participants(site: &Site<'_>) -> Vec<Lever> {
                     .iter()
                     .position(|it| service_of(it) == service_of(one))
             };
-            let sorted = Vec::from_iter(own.iter().sorted_by_key(|one| position(one)).cloned());
+            let sorted = Vec::from_iter(own.iter().ordered_by_key(|one| position(one)).cloned());
             (sorted != **own && own.iter().all(|one| position(one).is_some()))
                 .then_some((path, sorted))
         });

@@ -8,6 +8,7 @@ use model::{
     endpoint_kind, timeline, written_calls,
 };
 use serde_json::Value;
+use sorted::Ordered;
 
 pub(super) enum Part {
     Service(ServiceId),
@@ -53,7 +54,7 @@ impl Owner {
         let name_of = |service: ServiceId| model.services[service].name.clone();
         let calls = call_sites(model)
             .into_iter()
-            .sorted_by_key(|call| call.target.service)
+            .ordered_by_key(|call| call.target.service)
             .collect_vec();
         let balancing = |service: ServiceId| {
             let [start, end] = [service, service + 1]
@@ -174,7 +175,7 @@ impl Owner {
     /// The owner of calls that have this policy, or would get it.
     fn of_calls(loaded: &Loaded, sites: &[CallSite], policy: &str, subject: String) -> Self {
         let model = &loaded.model;
-        let targets = Vec::from_iter(sites.iter().map(|site| site.target).sorted().dedup());
+        let targets = Vec::from_iter(sites.iter().map(|site| site.target).ordered().dedup());
         let bare = sites.iter().filter(|site| site.policy.is_none());
         let services = targets.iter().map(|own| own.service).unique();
         Self {
@@ -217,7 +218,7 @@ impl Owner {
             .filter(|call| call.policy.is_none());
         let mut taken = Vec::from_iter(model.policies.iter().map(|policy| policy.name.clone()));
         let mut owners = Vec::new();
-        for ((service, ..), own) in &bare.sorted_by_cached_key(group).chunk_by(group) {
+        for ((service, ..), own) in &bare.ordered_by_cached_key(group).chunk_by(group) {
             let (own, callee) = (Vec::from_iter(own), &model.services[service].name);
             let names = (1..).map(|number| match number {
                 1 => format!("to-{callee}"),

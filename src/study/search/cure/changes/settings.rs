@@ -12,6 +12,7 @@ use diagnosis::Effort;
 use itertools::{Itertools, chain};
 use model::{Dimension, Role, parse_quantity};
 use serde_json::{Value, json};
+use sorted::Ordered;
 use std::sync::Arc;
 use trials::quantity::{significant, written};
 
@@ -38,7 +39,7 @@ pub(super) fn levers(site: &Site<'_>) -> Vec<Lever> {
             && !(setting.key == "crash" && setting.path.contains(".fallback."))
     });
     let by_key = code
-        .sorted_by_key(|setting| setting.key.clone())
+        .ordered_by_key(|setting| setting.key.clone())
         .chunk_by(|setting| setting.key.clone());
     let code = by_key
         .into_iter()

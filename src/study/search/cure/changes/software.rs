@@ -12,6 +12,7 @@ use diagnosis::Effort;
 use itertools::Itertools;
 use model::{CallSite, Loaded, ServiceId};
 use serde_json::Value;
+use sorted::Ordered;
 
 /// No configuration states a shorter time reliably: Envoy takes it for 0.
 const MIN_TIME_MS: f64 = 1.0;
@@ -266,7 +267,7 @@ impl Software {
                 .filter_map(Value::as_object)
                 .flatten();
             layers
-                .sorted_by_key(|(key, _)| !matches!(key.as_str(), "retry" | "preset"))
+                .ordered_by_key(|(key, _)| !matches!(key.as_str(), "retry" | "preset"))
                 .find_map(|(_, value)| Self::named(value.get("preset").unwrap_or(value)))
         };
         let of_balancer = || {

@@ -9,6 +9,7 @@ use crate::is_within;
 use itertools::Itertools;
 use model::{Set, Step, Target, is_stateful, written_calls};
 use serde_json::{Value, json};
+use sorted::Ordered;
 use trials::quantity::number;
 
 /// The steps that have a key, at any depth, with their paths.
@@ -37,7 +38,7 @@ impl Call<'_> {
 fn for_calls(site: &Site<'_>, lever: impl Fn(&Call<'_>) -> Option<Lever>) -> Vec<Lever> {
     let all = steps(site, "call").filter_map(|step| Some((called(site.model, step.1)?, step)));
     let by_target = all
-        .sorted_by_key(|(target, _)| *target)
+        .ordered_by_key(|(target, _)| *target)
         .chunk_by(|(target, _)| *target);
     let levers = by_target.into_iter().filter_map(|(target, own)| {
         let (name, steps) = (
@@ -230,7 +231,7 @@ pub(super) fn own_pools(site: &Site<'_>, own: Target) -> Vec<Lever> {
     let by_pool =
         holds(site, own).filter(|(_, step, _, pool)| !is_lock(pool) && step["exclusive"] != true);
     let by_pool = by_pool
-        .sorted_by_key(|(_, _, name, _)| *name)
+        .ordered_by_key(|(_, _, name, _)| *name)
         .chunk_by(|(_, _, name, _)| *name);
     let levers = by_pool.into_iter().filter_map(|(name, uses)| {
         let (uses, new) = (Vec::from_iter(uses), format!("{name}-{}", service.endpoints[own.endpoint].name));

@@ -5,6 +5,7 @@
 use super::{CHANCE, Point, STAYS, Search};
 use crate::with;
 use record::error::StudyError;
+use sorted::Order;
 
 /// The most values that are changed.
 const MOST: usize = 3;
@@ -34,7 +35,7 @@ impl Search<'_> {
                 self.try_all(&points)?;
                 leads.extend(self.best_of(&points).map(|point| (*number, point)));
             }
-            leads.sort_by(|a, b| self.loss(&a.1).total_cmp(&self.loss(&b.1)));
+            leads.order_by(|a, b| self.loss(&a.1).total_cmp(&self.loss(&b.1)));
             leads.truncate(FINALISTS);
             for (_, point) in &mut leads {
                 *point = self.settled(point.clone(), &COARSE, None)?;
@@ -78,7 +79,7 @@ impl Search<'_> {
             .map(|points| points.iter().map(change).fold(0.0, f64::max));
         let mut effects =
             Vec::from_iter(effects.enumerate().filter(|(_, effect)| *effect > CHANCE));
-        effects.sort_by(|a, b| b.1.total_cmp(&a.1));
+        effects.order_by(|a, b| b.1.total_cmp(&a.1));
         effects.truncate(CANDIDATES);
         Ok(effects.into_iter().map(|(number, _)| number).collect())
     }

@@ -8,7 +8,7 @@ use crate::catalogue::Kind;
 use clock::{Duration, Instant};
 use measure::history::History;
 use measure::recovery::falls_short;
-use std::collections::BTreeMap;
+use sorted::SortedMap;
 
 /// Damage has spread if a workload loses this share of its requests for so long, beyond those that are exposed.
 const MIN_SPREAD: f64 = 0.2;
@@ -28,7 +28,7 @@ pub(super) const MIN_COUNT: f64 = 5.0;
 #[derive(Clone, Default)]
 pub(super) struct Damage {
     /// By subject: the requests or messages that fail or are late beyond the unavoidable ones.
-    pub(super) avoidable: BTreeMap<usize, f64>,
+    pub(super) avoidable: SortedMap<usize, f64>,
     /// If a recovery is slow: its subject, and its time unless the run ended before.
     pub(super) lasting: Option<(usize, Option<Duration>)>,
     pub(super) spread: Option<Spread>,

@@ -29,6 +29,7 @@ use TippingEffect as Effect;
 use cause::Cause;
 use model::{Loaded, Model};
 use probe::Probe;
+use sorted::Order;
 use std::collections::BTreeMap;
 use suspect::{FRESH, Screened, Suspect, screen};
 
@@ -92,7 +93,7 @@ pub(super) fn search(
             Screened::Harmful(suspect) => suspects.push(suspect),
         }
     }
-    suspects.sort_by(|a, b| b.excess_s.total_cmp(&a.excess_s));
+    suspects.order_by(|a, b| b.excess_s.total_cmp(&a.excess_s));
     tipping.unconfirmed = suspects
         .iter()
         .map(|suspect| suspect.case.trigger.name.clone())

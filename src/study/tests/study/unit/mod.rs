@@ -72,7 +72,6 @@ pub(crate) mod search {
         pub(crate) mod ladder;
         pub(crate) mod price;
         pub(crate) mod screen;
-        pub(crate) mod tests;
     }
     pub(crate) mod fit;
     pub(crate) mod hash;

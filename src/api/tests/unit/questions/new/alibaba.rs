@@ -4,7 +4,6 @@
 //! Over four graphs the standard error of each share is below 1 %, that of the depth 0.02; grouping the tables moves a
 //! share by up to 2 %.
 
-use rand_distr::Distribution;
 use stormglass_api::questions::new::alibaba::*;
 
 struct Figures {

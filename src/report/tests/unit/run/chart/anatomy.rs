@@ -1,7 +1,6 @@
 //! Tests of `run::chart::anatomy`.
 
 use crate::unit::fixture::checkout;
-use itertools::Itertools;
 use stormglass_report::run::chart::anatomy::*;
 use stormglass_report::run::chart::graph::Graph;
 use study::record::LinkKind;

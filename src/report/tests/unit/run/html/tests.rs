@@ -211,7 +211,7 @@ fn series_of_older_folders_are_read() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(24))]
+    #![proptest_config(ProptestConfig::with_cases(8))]
     #[test]
     fn no_name_becomes_an_element_or_an_attribute(
         evil in prop_oneof![

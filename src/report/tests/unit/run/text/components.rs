@@ -1,7 +1,6 @@
 //! Tests of `run::text::components`.
 
 use crate::unit::fixture;
-use itertools::Itertools;
 use media::document::Document;
 use media::style::Style;
 use std::collections::BTreeMap;

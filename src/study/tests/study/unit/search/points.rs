@@ -1,8 +1,6 @@
 //! Tests of `search::points`.
 
-use itertools::Itertools;
 use model::Experiment;
-use rand_distr::Distribution;
 use search::points::*;
 
 fn experiment(text: &str) -> Experiment {

@@ -2,7 +2,6 @@
 
 use crate::unit::search::sweep::tests::program;
 use crate::unit::testing;
-use itertools::Itertools;
 use model::Set;
 use search::saved::RunFolder;
 use search::saved::RunManifest;

@@ -1,7 +1,6 @@
 //! Tests of `trials::loss`.
 
 use crate::unit::testing;
-use itertools::Itertools;
 use model::{Fault, FaultKind, Place};
 use stormglass_study::StudyError;
 use trials::loss::*;

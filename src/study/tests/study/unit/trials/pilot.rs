@@ -1,7 +1,7 @@
 //! Tests of `trials::pilot`.
 
 use clock::{Duration, Instant};
-use cluster::{Counters, Observer};
+use cluster::Counters;
 use policy::Outcome;
 use trials::pilot::*;
 

@@ -2,7 +2,6 @@
 
 use crate::unit::testing;
 use clock::{Duration, Instant};
-use itertools::Itertools;
 use model::Model;
 use search::stability::trigger::*;
 

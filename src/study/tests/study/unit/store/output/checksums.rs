@@ -1,7 +1,6 @@
 //! Tests of `store::output::checksums`.
 
 use std::fs;
-use std::io::Write;
 use store::output::checksums::*;
 
 #[test]

@@ -1,7 +1,6 @@
 //! Tests of `trials::trace::pick`.
 
 use clock::{Duration, Instant};
-use itertools::Itertools;
 use policy::Outcome;
 use proptest::prelude::*;
 use trials::trace::pick::*;

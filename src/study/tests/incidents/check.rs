@@ -1,16 +1,16 @@
-//! Runs the incidents in `tests/incidents`. Each is a model file whose comments say what is expected of it:
+//! Runs the incidents in this folder. Each is a model file whose comments say what is expected of it:
 //!
 //! | line | meaning |
 //! | --- | --- |
 //! | `#> run`, `#> check`, `#> explain` | begins a case with the JSON of that question; `explain` reruns nothing |
 //! | `#> diagnose` | `explain` with the reruns of `--no-fixes` |
 //! | `#> fixes ID…` | `explain` with its reruns, which tries only the changes with these ids |
-//! | `#> advice` | the whole of `explain`; `fixes` has the ranking |
+//! | `#> advice` | the whole of `explain`, which only the long tests run; `fixes` has the ranking |
 //! | `#+ PATH=VALUE` | changes the model for this case |
 //! | `#= EXPRESSION` | this [JMESPath](https://jmespath.org) expression is `true` |
 //! | `#~ TEXT` | the answer has this wording |
 //!
-//! `INCIDENT=retry_storm cargo test --workspace --lib incidents` runs one file, and prints the answer if it fails.
+//! `INCIDENT=retry_storm cargo test --workspace --test study --test long incidents` runs one file, and prints the answer if it fails.
 
 use itertools::Itertools;
 use model::{Loaded, Set, Template};
@@ -23,41 +23,11 @@ use stormglass_study::explain::{Explanation, explain};
 use stormglass_study::{Diagnosis, explain_and_diagnose};
 use stormglass_study::{Options, Progress, run, to_json};
 
-#[test]
-fn incidents_have_their_causes() {
-    check_folder("causes");
-}
+/// The question of the cases that need a whole search.
+pub(crate) const WHOLE_SEARCH: &str = "advice";
 
-#[test]
-fn incidents_have_their_fixes() {
-    check_folder("fixes");
-}
-
-#[test]
-fn incidents_have_their_deciding_settings() {
-    check_folder("limits");
-}
-
-#[test]
-fn the_fix_that_survives_most_comes_first() {
-    check_folder("ranking");
-}
-
-#[test]
-fn incidents_have_their_metrics() {
-    check_folder("metrics");
-}
-
-#[test]
-fn only_true_expectations_pass() {
-    let lines = "#= a == `1`\n#= a == `2`\n#= a\n#= b < `2`\n#= length(b)\n#~ slow\n#~ fast\n#? a";
-    let passed = lines
-        .lines()
-        .map(|line| holds(line, r#"{"a": 1, "c": "slow"}"#));
-    assert_eq!(Vec::from_iter(passed.positions(|passed| passed)), [0, 5]);
-}
-
-fn check_folder(name: &str) {
+/// Checks the cases of a folder whose question is wanted.
+pub(crate) fn check_folder(name: &str, is_wanted: fn(&str) -> bool) {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/incidents");
     let files = folder.join(name).read_dir().unwrap();
     let only = std::env::var_os("INCIDENT");
@@ -66,18 +36,19 @@ fn check_folder(name: &str) {
     let failures: Vec<String> = Vec::from_iter(paths.sorted())
         .par_iter()
         .with_max_len(1)
-        .flat_map_iter(|file| check_file(file, only.is_some()))
+        .flat_map_iter(|file| check_file(file, is_wanted, only.is_some()))
         .collect();
     assert!(failures.is_empty(), "\n{}", failures.join("\n"));
 }
 
 /// Describes the cases that fail.
-fn check_file(file: &Path, shows_answer: bool) -> Vec<String> {
+fn check_file(file: &Path, is_wanted: fn(&str) -> bool, shows_answer: bool) -> Vec<String> {
     let template = Template::load(file, &Default::default()).unwrap();
     let cases = Vec::from_iter(template.text().split("\n#> ").skip(1));
     assert!(!cases.is_empty(), "{} has no case", file.display());
     cases
         .iter()
+        .filter(|case| case.lines().next().is_some_and(is_wanted))
         .filter_map(|case| check_case(&template, case, shows_answer).err())
         .map(|failure| format!("{}: {failure}", file.display()))
         .collect()
@@ -101,7 +72,7 @@ fn check_case(template: &Template, case: &str, shows_answer: bool) -> Result<(),
     Err(format!("{question}\n  {failed}\n{shown}"))
 }
 
-fn holds(line: &str, answer: &str) -> bool {
+pub(crate) fn holds(line: &str, answer: &str) -> bool {
     match line.split_once(' ') {
         Some(("#~", text)) => answer.contains(text),
         Some(("#=", expression)) => {
