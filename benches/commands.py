@@ -16,6 +16,7 @@ import tempfile
 from pathlib import Path
 
 SIMULATING = re.compile(r"stormglass_(cluster|engine|policy|protocol|clock)|libm|rand")
+STUDYING = re.compile(r"stormglass_(record|measure|diagnosis|trials|search|store)\b")
 SAMPLES_PER_SECOND = "499"
 FAULT = ["--scenario", "busiest slow"]
 TRIGGER = "{at: 10s, for: 5s, slow: {service: gateway, factor: 20}}"
@@ -57,7 +58,7 @@ def simulated_share(command: list[str], folder: Path) -> float:
     cpu_seconds([*record, *command], folder)
     script = ["perf", "script", "-i", "samples", "-F", "ip,sym"]
     samples = subprocess.check_output(script, cwd=folder, text=True).splitlines()
-    own = [sample for sample in samples if "stormglass_study" not in sample]
+    own = [sample for sample in samples if not STUDYING.search(sample)]
     return sum(SIMULATING.search(sample) is not None for sample in own) / max(len(samples), 1)
 
 

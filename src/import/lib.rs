@@ -1,15 +1,11 @@
 //! Creates a model of an existing system from traces, manifests and configuration files. This crate is a part of the
 //! program, and not meant for other programs: use `stormglass-api`.
 //!
-//! Each layer uses only those before it, which `tests/layers.rs` checks:
-//! 1. `notation`: how names and values are written.
-//! 2. `system`: what is known of a system; every value has its origin.
-//! 3. `traces`, `metrics`, `config` and `load_tests` fill it. None uses another.
-//! 4. `complete` guesses what is missing, and marks the guesses.
-//! 5. `write` creates the text of the model.
-//! 6. `export` goes back from a changed model to the files.
+//! The crate `system` holds what is known of a system, each value with its origin. The crates `traces`, `metrics`, `config` and
+//! `load_tests` fill it. Here, `complete` guesses what is missing, and marks the guesses. `write` creates the text of the model, and
+//! `export` goes back from a changed model to the files.
 //!
-//! Nothing is simulated here but single servers that a CPU limit throttles (`traces::quota`).
+//! Nothing is simulated here but single servers that a CPU limit throttles (in `traces`).
 
 mod answers;
 pub mod complete;

@@ -4,8 +4,8 @@
 //! Everything here turns a record of `study` into text or bytes. It neither reads nor writes files and does not
 //! print, and the same record gives the same bytes.
 //!
-//! The modules are floors, and each uses only those below it: `units`, `style` and `words`; `media`; the `sections` that
-//! commands share; then a module for each command. This file gives their items the public paths.
+//! The crate `media` writes numbers, words, documents and charts. Here are the `sections` that commands share, and a module for
+//! each command. This file gives their items the public paths.
 
 pub mod capacity;
 mod change;

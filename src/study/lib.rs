@@ -1,9 +1,9 @@
 //! Turns models into figures and answers. This crate is a part of stormglass, and may change with any release; programs
 //! use `stormglass-api`.
 //!
-//! There are six rooms, and each uses only those before it:
+//! It exports six crates, and each uses only those before it:
 //!
-//! | room | |
+//! | crate | |
 //! | --- | --- |
 //! | `record` | plain data: what a run has found, and errors |
 //! | `measure` | what is measured of a replication; intervals, verdicts, causes |
@@ -17,7 +17,7 @@
 
 pub use record;
 
-// The exports of each room, in the order of the table.
+// The exports of each crate, in the order of the table.
 pub use record::assumptions::{BOTTLENECK, CAPACITY, WIDE_RANGE};
 pub use record::columns::{Column, Scope, column, components};
 pub use record::error::StudyError;

@@ -1,7 +1,7 @@
 //! Reads the configuration of other tools: which services run with how many instances, and what callers do
 //! about failures. Each format has a reader here, and is recognised by the content.
 //!
-//! Readers build on `document` and `files`, and only on those readers that `tests/layers.rs` lists before them.
+//! Readers build on `document` and `files`, and on the readers of the formats that theirs can contain.
 
 pub mod compose;
 pub mod document;

@@ -1,5 +1,5 @@
 //! The forms that a result can take: text for the terminal, data files, charts, HTML, and the document that joins them.
-//! Nothing here knows a command.
+//! `units`, `style` and `words` say how figures and terms are written in them. Nothing here knows a command.
 
 pub mod chart;
 pub mod data;

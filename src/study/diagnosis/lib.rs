@@ -3,9 +3,9 @@
 //! The record has the chain of causes of every failed request, and a profile of where requests spent their time. Nothing is
 //! simulated: the same record gives the same answer.
 //!
-//! The modules are floors. Each uses only those before it, which `tests/study/floors.rs` checks:
+//! Each module uses only those before it:
 //!
-//! | floor | purpose |
+//! | module | purpose |
 //! | --- | --- |
 //! | `figure` | a measured value with its unit, its subject and its period |
 //! | `content`, `units` | the plain data of an answer; numbers in words |

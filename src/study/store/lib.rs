@@ -1,4 +1,4 @@
-//! Results on disk: the only code that reads or writes them. Absent without the feature `files`.
+//! Results on disk: the only code that reads or writes them. `study` has it only with the feature `files`.
 //!
 //! `output` writes files, each as a whole, and never replaces what a user has changed. `folder` reads a result back.
 //! `sweep` keeps cells and shards. `migration` has what is done to the results of earlier releases.

@@ -10,7 +10,7 @@
 //!
 //! * `swarm::survives(kind)`: over a hundred seeds, each a whole scenario, without a violation, and with progress
 //!   after the last failure. The name of the test must contain `swarm`, so that
-//!   `STORMGLASS_SWARM_SEEDS=10000 cargo test --release -p stormglass-protocol --test machines swarm` runs more.
+//!   `STORMGLASS_SWARM_SEEDS=10000 cargo test --workspace --test machines swarm` runs more.
 //! * `swarm::repeats(kind)`: the same seed gives the same run.
 //! * `swarm::caught(kind, seeds, what)` for broken variants: a kind that wraps the replica and has one fault
 //!   (answers for others, forgets forced writes, …). It returns the number of seeds for which the checker found
