@@ -15,6 +15,8 @@ mod consequences;
 mod cures;
 mod decision_record;
 mod decisions;
+#[cfg(unix)] // commands are written for a shell
+mod docs;
 mod doubts;
 mod emphasis;
 mod explain;
@@ -26,6 +28,7 @@ mod fit;
 mod fix_table;
 #[cfg(unix)]
 mod folders;
+mod golden;
 mod harms;
 mod implementations;
 mod import;

@@ -1,7 +1,7 @@
 //! Runs the commands in the `sh` blocks of each page, and compares their output with the `text`
 //! block that follows. `INSTA_UPDATE=always` writes the real output into the pages instead.
 
-#[path = "../../docs/pages.rs"]
+#[path = "../../cli/docs/pages.rs"]
 mod pages;
 mod shown;
 

@@ -1,7 +1,7 @@
 //! The quick reference stays short, all its models run, and the metrics that it names exist.
 
-use crate::is_whole;
-use crate::pages::{blocks, read, run};
+use super::is_whole;
+use super::pages::{blocks, read, run};
 use std::collections::BTreeSet;
 
 const PAGE: &str = "docs/quick-reference.md";

@@ -2,7 +2,7 @@
 //!
 //! A fingerprint is the hash of all events of a run. It cannot be computed by hand, so that the table does not prove
 //! anything correct: it only shows when behaviour has changed. A change that is meant to change it says so in the
-//! changelog, and writes the new table with `INSTA_UPDATE=always cargo test --workspace --test golden`.
+//! changelog, and writes the new table with `INSTA_UPDATE=always cargo test --workspace --test cli golden`.
 
 use assert_cmd::Command;
 use model::Set;

@@ -1,6 +1,6 @@
 //! Every source path that ARCHITECTURE.md names exists.
 
-use crate::pages::{read, root};
+use super::pages::{read, root};
 use std::path::{Path, PathBuf};
 
 /// Installed or generated, and large.

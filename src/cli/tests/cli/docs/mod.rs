@@ -1,8 +1,6 @@
 //! The documentation is true: its models are sound, the reference misses no key, and its links lead somewhere.
 //! `long/manual` runs its commands.
 
-#![cfg(unix)] // commands are written for a shell
-
 mod architecture;
 mod pages;
 mod quick_reference;
