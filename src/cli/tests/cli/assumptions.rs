@@ -230,50 +230,6 @@ fn the_capacity_has_a_range() {
     );
 }
 
-/// Each request needs 10 ms of the database, for which all other layers wait; the longest queue is at the gateway.
-#[test]
-fn a_mix_without_objectives_saturates_at_the_deepest_exhausted_resource() {
-    let model = "
-run: {duration: 20s}
-services:
-  gateway: {workers: 24, endpoints: {e: [{call: app.e}]}}
-  app: {workers: 12, pools: {db: {size: 6}}, endpoints: {e: [{hold: db, steps: [{call: db.e}]}]}}
-  db: {workers: 2, endpoints: {e: [{compute: 10ms}]}}
-workloads:
-  few: {target: gateway.e, arrivals: {poisson: {rate: 5/s}}}
-  many: {target: gateway.e, arrivals: {poisson: {rate: 45/s}}}
-";
-    let dir = folder(&[("m.yaml", model)]);
-    for (set, most, service, resource) in [
-        ("db.workers=2", 200.0, "db", "workers"),
-        ("db.workers=99", 600.0, "app", "connections"),
-        (
-            "db={workers: 99, cores: 1, endpoints: {e: [{compute: 10ms}]}}",
-            100.0,
-            "db",
-            "cores",
-        ),
-    ] {
-        let command = format!("capacity m.yaml {QUICK} --format json --set");
-        let mut arguments = Vec::from_iter(command.split(' '));
-        let set = format!("services.{set}");
-        arguments.push(&set);
-        let result: Value = serde_json::from_str(&stormglass(dir.path(), &arguments, 0).0).unwrap();
-        let case = &result["cases"][0];
-        assert!(
-            (case["capacity"].as_f64().unwrap() / most - 1.0).abs() < 0.1,
-            "{}",
-            case["capacity"]
-        );
-        let found = &case["bottleneck"];
-        assert_eq!(
-            (&found["service"], &found["resource"]),
-            (&json!(service), &json!(resource))
-        );
-        assert_eq!(result["mix"][0], json!({"workload": "many", "share": 0.9}));
-    }
-}
-
 /// One query in twenty is large. A second attempt makes it small, unless the size belongs to the request.
 #[test]
 fn a_hedge_or_an_added_retry_is_tested_with_work_that_belongs_to_the_request() {

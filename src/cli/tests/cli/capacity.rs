@@ -1,6 +1,6 @@
 //! `stormglass capacity`: what it says, writes and refuses.
 
-use crate::support::{ask, assert_fits_80_columns, command, folder, names, stormglass};
+use crate::support::{ask, assert_fits_80_columns, folder, names, stormglass};
 use serde_json::Value;
 use std::fs;
 use std::path::Path;
@@ -19,6 +19,7 @@ workloads:
   users: {target: till.pay, policy: hasty, arrivals: {deterministic: {rate: 30/s}}}
   staff: {target: till.pay, policy: hasty, closed: {users: 1, think: 10s}}
 ";
+
 const QUICK: [&str; 6] = [
     "--replications",
     "2",
@@ -132,54 +133,6 @@ fn a_missed_precision_has_its_own_exit_code() {
     assert_eq!(found["precise"], false);
 }
 
-/// Four slots that each message keeps for 100 ms pass 40 a second.
-#[test]
-fn the_slots_of_a_consumer_are_named_as_its_limit() {
-    let prefetch = "the `prefetch` of `q` is the bottleneck";
-    for (consumer, queue, expected) in [
-        ("workers: 4, threading: async", "", prefetch),
-        ("workers: 2, threading: async", "prefetch: 4", prefetch),
-        (
-            "workers: 4, threading: async",
-            "sharing: exclusive, partitions: 32",
-            prefetch,
-        ),
-        (
-            "workers: 4, scheduling: processor_sharing, cores: 2",
-            "",
-            "`back` runs out of workers",
-        ),
-        (
-            "workers: 16, admission: {concurrency_limit: {fixed: 4}}",
-            "redelivery: 200ms",
-            "the `concurrency_limit` of `back` is the bottleneck",
-        ),
-        (
-            "workers: 16, admission: {concurrency_limit: {fixed: 4}}",
-            "redelivery: 200ms, sharing: exclusive, partitions: 12",
-            "the `concurrency_limit` of `back` is the bottleneck",
-        ),
-    ] {
-        let model = format!(
-            "run: {{duration: 30s, warmup: 5s}}
-slo: {{queues: {{q: {{delay: {{p99: 1s}}}}}}}}
-services:
-  api: {{workers: 8, endpoints: {{e: [{{compute: 1ms}}, {{publish: q}}]}}}}
-  back: {{{consumer}, endpoints: {{do: [{{compute: 1ms}}, {{call: db.get}}]}}}}
-  db: {{workers: 100, endpoints: {{get: [{{wait: 99ms}}]}}}}
-queues: {{q: {{consumer: back.do, {queue}}}}}
-workloads: {{u: {{target: api.e, arrivals: {{poisson: {{rate: 20/s}}}}}}}}"
-        );
-        let dir = folder(&[("m.yaml", &model)]);
-        let (page, _) = stormglass(
-            dir.path(),
-            "capacity m.yaml --max-replications 4 --replications 4",
-            0,
-        );
-        assert!(page.contains(expected), "{model}\n{page}");
-    }
-}
-
 #[test]
 fn calm_leaves_out_config_changes_and_deployments() {
     let dir = place();
@@ -221,27 +174,5 @@ workloads: {u: {target: db.get, arrivals: {poisson: {rate: 30/s}}}}
     for load in met {
         let value = &load["objectives"][1]["value"]["mean"];
         assert!(value.as_f64() <= growth["target"].as_f64(), "{load}");
-    }
-}
-
-/// The core is full at 13.3 req/s. Four workers would carry 15.7 req/s, and two only 7.8.
-#[test]
-fn workers_that_wait_for_a_core_are_no_bottleneck() {
-    for (workers, resource) in [(4, "cores"), (2, "workers")] {
-        let model = format!("run: {{duration: 5m, warmup: 5s}}
-slo: {{latency: {{p90: 450ms}}}}
-services: {{web: {{cores: 1, workers: {workers}, endpoints: {{get: [{{compute: 75ms}}, {{wait: 180ms}}]}}}}}}
-workloads: {{users: {{target: web.get, arrivals: {{poisson: {{rate: 5/s}}}}}}}}");
-        let dir = folder(&[("m.yaml", &model)]);
-        let line = "capacity m.yaml --points 0 --within 10% --max-replications 128 --format json";
-        let output = command(dir.path(), line).output().unwrap();
-        let found: Value = serde_json::from_slice(&output.stdout).unwrap();
-        let case = &found["cases"][0];
-        assert_eq!(case["bottleneck"]["resource"], resource);
-        assert_eq!(case["bottleneck"]["transaction"], "web.get");
-        // A load that is tried right at the capacity stays unclear, which may leave the interval wider than was asked for.
-        let [low, high] = ["low", "high"].map(|end| case[end].as_f64().unwrap());
-        let code = if high <= 1.1 * low { 0 } else { 4 };
-        assert_eq!(output.status.code(), Some(code), "{low} to {high}");
     }
 }

@@ -1,43 +1,9 @@
-//! The one test of a fix: its table, the file that repeats it, its chart, and its use by `weakest`.
+//! The one test of a fix: the file that repeats it, its chart, and the user's own changes.
 
+use crate::fixtures::fix_table::{SURGE, each, names};
 use crate::support::{ask, assert_near, folder, stormglass};
-use serde_json::{Value, json};
+use serde_json::Value;
 use std::fs;
-
-/// Half of the run has 60 requests a second, and 40 are admitted.
-const SURGE: &str = "\
-run: {duration: 40s, warmup: 0s}
-slo: {availability: 99.9%}
-services:
-  api: {threading: async, admission: {rate_limit: {token_bucket: {rate: 40/s, burst: 2}}}, endpoints: {get: [wait: 1ms]}}
-workloads:
-  u: {target: api.get, arrivals: {deterministic: {rate: [{at: 0s, rate: 20/s}, {at: 20s, rate: 60/s}]}}}
-";
-
-fn each(list: &Value) -> impl Iterator<Item = &Value> {
-    list.as_array().unwrap().iter()
-}
-
-#[test]
-fn the_table_and_the_border_follow_from_the_rate_limit() {
-    let table = &ask(SURGE, "explain", "--verbose", 0)["search"]["table"];
-    // The step to 60, to 100, and from 30 to 90.
-    for (column, lost) in [20.0 / 80.0, 60.0 / 120.0, 50.0 / 120.0]
-        .into_iter()
-        .enumerate()
-    {
-        assert_near(&table["today"][column]["lost_work"]["mean"], lost, 0.02);
-    }
-    let border = &table["border"];
-    for (at, size) in each(&border["sizes"]).enumerate() {
-        assert_near(
-            &border["today"][at],
-            40.0 / (20.0 + 40.0 * size.as_f64().unwrap()),
-            0.1,
-        );
-        assert!(border["fixed"][at].as_f64() > border["today"][at].as_f64());
-    }
-}
 
 #[test]
 fn the_written_model_repeats_every_cell() {
@@ -71,39 +37,6 @@ fn the_written_model_repeats_every_cell() {
             );
         }
     }
-}
-
-#[test]
-fn a_fix_of_a_tipping_point_neither_outwaits_its_test_nor_loses_messages() {
-    let first = |model| ask(model, "weakest", "--max-faults  1", 0)["tipping"]["points"][0].clone();
-    assert_eq!(
-        first(include_str!("cures/deep_probe.yaml"))["fix"]["settings"],
-        json!({"services.web.discovery.kubernetes.readiness.endpoint": "null"})
-    );
-    // A timeout would use up all five deliveries.
-    let point = first(include_str!("cures/few_deliveries.yaml"));
-    assert!(
-        point.is_object() && !point["fix"].to_string().contains("{timeout:"),
-        "{point}"
-    );
-}
-
-#[test]
-fn the_fix_of_a_retry_limit_has_the_key_that_the_diagnosis_names() {
-    let model = include_str!("cures/retry_limit.yaml");
-    let found = ask(model, "explain", "", 0);
-    let budget = each(&found["diagnosis"]["incidents"][0]["limits"])
-        .find(|limit| limit["key"].as_str().unwrap().starts_with("retry.budget"));
-    assert_eq!(budget.unwrap()["known_as"], "http.maxRetries");
-    assert!(
-        each(&found["cures"]).any(|fix| fix["library"].to_string().contains("maxRetries: ")),
-        "{:#}",
-        found["cures"]
-    );
-}
-
-fn names(fixes: &Value) -> Vec<&str> {
-    each(fixes).filter_map(|fix| fix["name"].as_str()).collect()
 }
 
 /// A limit of r admits (20 + min(r, 60)) of 80 requests.
@@ -173,13 +106,4 @@ workloads: {u: {target: cheap.get, arrivals: {deterministic: {rate: 40/s}}}}";
         [&decision["lead"]["over"], &decision["lead"]["criterion"]],
         ["m", "cost"]
     );
-}
-
-#[test]
-fn a_change_whose_runs_explode_keeps_its_row() {
-    let steps = "[{repeat: {times: 2000, steps: [wait: 1us]}}]";
-    let options = format!("--with  loop: services.api.endpoints.get={steps}");
-    let declined = &ask(SURGE, "explain", &options, 0)["search"]["declined"];
-    assert_eq!(names(declined), ["loop"]);
-    assert!(declined[0]["objection"].is_string() && declined[0]["results"] == json!([]));
 }

@@ -16,7 +16,7 @@ fn page(model: &str) -> String {
 
 #[test]
 fn a_missed_latency_is_not_blamed_on_rejected_calls() {
-    let model = include_str!("first_fixes/trial_calls.yaml");
+    let model = include_str!("../long/searches/first_fixes/trial_calls.yaml");
     let page = page(model);
     assert!(page.contains("trial calls"), "{page}");
     assert!(!page.contains("rejects calls"), "{page}");

@@ -3,7 +3,6 @@
 //! One binary, because each would be linked on its own. `cargo test --workspace --test cli folders` runs one
 //! module.
 
-mod answers;
 mod assumptions;
 mod capacity;
 mod cascades;
@@ -19,13 +18,14 @@ mod decisions;
 mod docs;
 mod doubts;
 mod emphasis;
+mod error_budgets;
 mod explain;
 #[cfg(unix)]
 mod export;
 mod figures;
-mod first_fixes;
 mod fit;
 mod fix_table;
+mod fixtures;
 #[cfg(unix)]
 mod folders;
 mod golden;
@@ -72,7 +72,6 @@ mod report;
 #[cfg(unix)]
 mod review;
 mod review_deck;
-mod review_harms;
 mod review_workloads;
 mod scale;
 mod scenario_table;
@@ -93,7 +92,6 @@ mod sweep;
 mod sweep_design;
 mod sweep_effects;
 mod time_limit;
-mod tipping;
 mod trace;
 mod true_values;
 mod tune;

@@ -173,20 +173,6 @@ workloads: {u: {target: a.e, arrivals: {poisson: {rate: 20/s}}}}";
     }
 }
 
-/// In 6,000 runs, 2.2 % of the requests fail at 76/s. Few runs have any failure.
-#[test]
-fn a_system_that_can_collapse_has_its_capacity_below_that_load() {
-    let model = "run: {duration: 60s}
-slo: {availability: 99.9%}
-policies: {p: [retry: {attempts: 3, backoff: 25ms}, timeout: 250ms]}
-services: {a: {workers: 4, endpoints: {e: [compute: {gamma: {mean: 40ms, cv: 0.5}}]}}}
-workloads: {u: {target: a.e, policy: p, arrivals: {poisson: {rate: 76/s}}}}";
-    let case = &ask(model, "capacity", "--points  0", 0)["cases"][0];
-    // 70/s is the lowest load at which 2,000 runs have missed the SLO.
-    let [capacity, high] = ["capacity", "high"].map(|key| case[key].as_f64().unwrap());
-    assert!((55.0..70.0).contains(&capacity) && high > 70.0, "{case}");
-}
-
 /// Users hang for 90 of 200 s with the long timeout, and fail for 40 with the short one.
 #[test]
 fn closed_users_who_wait_do_not_hide_an_outage() {
@@ -275,23 +261,6 @@ scenarios:
     assert_near(mean(&elastic, "nodes.z-1.added_to_zone"), 3.0, 1e-9);
     let compared = ask(model, "compare", "--scenario  all", 0);
     assert_eq!(compared["ranking"]["settings"][0]["name"], "m");
-}
-
-/// The autoscaler settles at 8 instances on 4 nodes, of which the model states one.
-#[test]
-fn a_review_counts_the_nodes_that_an_autoscaler_adds() {
-    let model = "run: {duration: 40s, warmup: 20s}
-slo: {availability: 99%}
-zones: {z: {nodes: 1, cores: 2, price: 100}}
-services:
-  a:
-    {instances: 2, price: 1, workers: 4, requests: {cpu: 1}, endpoints: {e: [compute: 100ms]},
-     autoscale: {min: 2, max: 8, utilization: 10%, interval: 1s, node_startup: 1s}}
-workloads: {u: {target: a.e, arrivals: {deterministic: {rate: 10/s}}}}";
-    let review = ask(model, "review", "--effort  0.25", 0);
-    let needs = review["needs"].as_array().unwrap().iter();
-    let costs = needs.filter_map(|need| need["today"]["running_cost"].as_f64());
-    assert_eq!(costs.sum::<f64>(), 408.0, "{}", review["needs"]);
 }
 
 /// Of exponential times with a mean of 1 ms, 0.01 % are above ln(10,000) ms.

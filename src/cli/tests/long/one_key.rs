@@ -9,9 +9,9 @@ use serde_json::Value;
 use std::path::Path;
 
 const MODELS: [&str; 5] = [
-    "tests/cli/first_fixes/returning_member.yaml",
-    "tests/cli/first_fixes/same_instance.yaml",
-    "tests/cli/first_fixes/poison.yaml",
+    "tests/long/searches/first_fixes/returning_member.yaml",
+    "tests/long/searches/first_fixes/same_instance.yaml",
+    "tests/long/searches/first_fixes/poison.yaml",
     "../study/tests/incidents/limits/refused_probe.yaml",
     "../study/tests/incidents/limits/exclusive_hold.yaml",
 ];

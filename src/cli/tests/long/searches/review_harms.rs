@@ -1,5 +1,6 @@
 //! `stormglass review` with harm that no purchase prevents, and with harm that one does.
 
+use crate::fixtures::review_harms::STANDBY;
 use crate::support::ask;
 use serde_json::{Value, json};
 
@@ -101,17 +102,6 @@ fn messages_that_are_lost_at_any_load_do_not_block_the_plan() {
     assert_eq!(found["outcome"], "misses");
 }
 
-/// A new primary lacks the writes of the last 500 ms. The loss happens before the SLOs are measured.
-const STANDBY: &str = "
-run: {duration: 30s}
-slo: {availability: 99%, latency: {p99: 1s}}
-policies: {patient: [{timeout: 2s}]}
-services:
-  api: {instances: 3, discovery: health_check, endpoints: {pay: [compute: 10ms, call: db.put]}}
-  db: {instances: 2, workers: 16, replication: {protocol: standby, promotion: 2s, lag: 500ms}, endpoints: {put: [compute: 2ms]}}
-workloads: {users: {target: api.pay, policy: patient, arrivals: {poisson: {rate: 30/s}}}}
-";
-
 #[test]
 fn writes_that_a_failover_loses_are_a_finding_and_miss_a_stated_limit() {
     for (limit, holds) in [("", true), ("  --set  slo.groups.db.lost_writes=0%", false)] {
@@ -121,13 +111,4 @@ fn writes_that_a_failover_loses_are_a_finding_and_miss_a_stated_limit() {
         assert_eq!(naming(&found, "`slo.groups.db.lost_writes`"), 1);
         assert_eq!(found["loads"][0]["cells"][1]["holds"], holds);
     }
-}
-
-/// One write comes every 100 ms.
-#[test]
-fn writes_that_are_lost_in_the_warm_up_count() {
-    let model = STANDBY.replace("poisson: {rate: 30/s}", "deterministic: {rate: 10/s}");
-    let args = "--set  run.warmup=20s  --set  faults=[{at: 5050ms, crash: {instance: db-1}}]";
-    let found = ask(&model, "run", &format!("--replications  1  {args}"), 0);
-    assert_eq!(found["groups"]["db"]["lost_writes"]["count"], 5);
 }
