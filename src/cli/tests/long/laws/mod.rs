@@ -2,7 +2,7 @@
 //!
 //! | variable | meaning | default |
 //! | --- | --- | --- |
-//! | `LAWS_SEEDS` | the random models, such as `0..300` | `0..12`, or none with `LAWS_MODELS` |
+//! | `LAWS_SEEDS` | the random models, such as `0..300,412` | [`USUAL_SEEDS`], or none with `LAWS_MODELS` |
 //! | `LAWS_MODELS` | files or folders, joined as in `PATH`, from the repository's root: `models` | `closed_users.yaml`, or none with `LAWS_SEEDS` |
 //! | `LAWS_PROGRAM` | the absolute path of the program to test | the one that Cargo built |
 //! | `LAWS_KEEP` | the folder for the models that violate a law | `target/tmp/laws` |
@@ -18,8 +18,11 @@ mod subject;
 use checks::{Findings, LAWS};
 use rayon::prelude::*;
 use std::path::{Path, PathBuf};
-use std::{env, fs, ops::Range};
+use std::{env, fs};
 use subject::Subject;
+
+/// A few random models, and those that have violated a law before.
+const USUAL_SEEDS: &str = "0..6,27";
 
 /// This law allows a share of its cases to go wrong.
 const LAW_OF_A_RATE: usize = 8;
@@ -28,7 +31,7 @@ const LAW_OF_A_RATE: usize = 8;
 fn the_commands_obey_the_laws() {
     let default = Path::new(env!("CARGO_TARGET_TMPDIR")).join("laws");
     let kept = env::var_os("LAWS_KEEP").map_or(default, PathBuf::from);
-    let random = Vec::from_iter(seeds())
+    let random = seeds()
         .into_par_iter()
         .map(|seed| examine(&Subject::random(seed), &kept));
     let written = files()
@@ -71,11 +74,21 @@ fn examine(subject: &Subject, kept: &Path) -> [Findings; LAWS.len()] {
     })
 }
 
-fn seeds() -> Range<u64> {
-    let default = env::var_os("LAWS_MODELS").map_or("0..12", |_| "0..0");
-    let range = env::var("LAWS_SEEDS").unwrap_or(default.into());
-    let (start, end) = range.split_once("..").expect("a range, such as 0..300");
-    start.parse().unwrap()..end.parse().unwrap()
+fn seeds() -> Vec<u64> {
+    let default = env::var_os("LAWS_MODELS").map_or(USUAL_SEEDS, |_| "0..0");
+    let list = env::var("LAWS_SEEDS").unwrap_or(default.into());
+    let mut seeds = Vec::new();
+    for part in list.split(',') {
+        match part.split_once("..") {
+            Some((start, end)) => seeds.extend(seed(start)..seed(end)),
+            None => seeds.push(seed(part)),
+        }
+    }
+    seeds
+}
+
+fn seed(text: &str) -> u64 {
+    text.parse().expect("seeds and ranges, such as 0..300,412")
 }
 
 fn files() -> Vec<PathBuf> {
