@@ -1,6 +1,6 @@
 //! `doubts`: `import` writes them into the model, and every answer about it repeats them.
 
-use crate::support::{files_below, folder, stormglass};
+use crate::support::{UNRANKED, files_below, folder, stormglass};
 use serde_json::{Value, json};
 use std::fs;
 use tempfile::TempDir;
@@ -45,12 +45,18 @@ fn every_answer_has_each_doubt_once() {
             "change.json",
         ),
         ("sweep e.yaml", "manifest.json"),
-        ("capacity m.yaml", "capacity.json"),
+        (
+            "capacity m.yaml --points 0 --replications 2 --max-replications 2",
+            "capacity.json",
+        ),
         ("stability m.yaml --load 1x --trigger 1s", "stability.json"),
         ("size m.yaml", "size.json"),
         ("tune e.yaml --minimize w.latency.mean", "tune.json"),
-        ("weakest m.yaml --effort 0.1", "weakest.json"),
-        ("review m.yaml --effort 0.1", "review.json"),
+        (
+            "weakest m.yaml --effort 0.1 --max-faults 1 --kinds refusing",
+            "weakest.json",
+        ),
+        ("review m.yaml --effort 0.02 --no-risks", "review.json"),
     ] {
         let page = printed(&dir, &format!("{question} --out {record}"));
         assert_eq!(
@@ -126,11 +132,15 @@ fn import_doubts_a_guessed_rate_and_a_model_that_disagrees_with_its_traces() {
     .into_iter()
     .enumerate()
     {
-        let import = format!("import t.json {options} --out {at}.yaml");
-        stormglass(dir.path(), &import, 0);
+        let import = format!("import t.json {options} {UNRANKED} --out {at}.yaml");
+        stormglass(dir.path(), &import, 4);
         let model = fs::read_to_string(dir.path().join(format!("{at}.yaml"))).unwrap();
         assert_eq!(model.contains("doubts"), expected != [false; 2], "{model}");
-        let (shown, _) = stormglass(dir.path(), &format!("import t.json {options}"), 0);
+        let (shown, _) = stormglass(
+            dir.path(),
+            &format!("import t.json {options} {UNRANKED}"),
+            4,
+        );
         assert_eq!(shown.replace("name: t\n", &format!("name: {at}\n")), model);
         assert!(printed(&dir, &format!("{import} --verbose")).starts_with("kept"));
         let run = printed(&dir, &format!("run {at}.yaml --as-assumed --format json"));

@@ -116,7 +116,8 @@ fn a_guess_that_fails_the_traces_gives_way_to_one_that_agrees() {
         ("compose.yaml", compose),
     ]);
     let line = "import spans.json compose.yaml --rate 28.6/s --out shop.yaml";
-    let (page, _) = stormglass(dir.path(), line, 0);
+    // The time suffices to try the other guesses, and spares the ranking of the questions.
+    let (page, _) = stormglass(dir.path(), &format!("{line} --time 4steps"), 4);
     assert!(page.contains("✓ latency against the traces"), "{page}");
     assert!(
         page.contains("services.stock.threading=async instead of blocking"),

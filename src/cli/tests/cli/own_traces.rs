@@ -1,8 +1,9 @@
 //! What `trace` writes, `validate`, `fit` and `import` read as the system that made it.
 
-use crate::support::{assert_near, command, folder, json_of, read, stormglass};
+use crate::support::{UNRANKED, assert_near, command, folder, json_of, read, stormglass};
 use serde_json::Value;
 use std::fs;
+use std::sync::LazyLock;
 use tempfile::TempDir;
 
 /// Two workloads share an endpoint, and one has the name of a service. Only that one retries.
@@ -36,10 +37,25 @@ workloads:
 const ALL: &str = "--slowest 1000 --failed 1000";
 const TRACES: &str = "t/traces.otlp.json";
 
+/// The traces of all requests of a model, which several tests read.
+static SHOP_TRACES: LazyLock<String> = LazyLock::new(|| read(&traced(SHOP, ALL), TRACES));
+static SERVER_TRACES: LazyLock<String> = LazyLock::new(|| read(&traced(SERVER, ALL), TRACES));
+
+fn with_traces(model: &str, traces: &str) -> TempDir {
+    folder(&[("m.yaml", model), (TRACES, traces)])
+}
+
 fn traced(model: &str, flags: &str) -> TempDir {
     let dir = folder(&[("m.yaml", model)]);
     stormglass(dir.path(), &*format!("trace m.yaml --out t {flags}"), 0);
     dir
+}
+
+/// Imports the traces as `i.yaml`.
+fn import(dir: &TempDir) -> Value {
+    let line = format!("import {TRACES} --out i.yaml {UNRANKED} --format json");
+    let (json, _) = stormglass(dir.path(), &line, 4);
+    serde_json::from_str(&json).unwrap()
 }
 
 /// The measured value of a metric in the result of `validate`.
@@ -55,7 +71,7 @@ fn keys(map: &Value) -> Vec<&str> {
 
 #[test]
 fn each_workload_is_compared_with_what_its_users_saw() {
-    let dir = traced(SHOP, ALL);
+    let dir = with_traces(SHOP, &SHOP_TRACES);
     let result = json_of(&dir, &format!("validate m.yaml --against {TRACES}"));
     assert!(measured(&result, "guests.latency.p50").is_number());
     // One attempt fails in 20 % of the cases, and two in 4 %.
@@ -68,9 +84,9 @@ fn each_workload_is_compared_with_what_its_users_saw() {
 
 #[test]
 fn an_import_has_the_services_queues_and_workloads_of_the_model() {
-    let dir = traced(SHOP, ALL);
-    json_of(&dir, &format!("import {TRACES} --out i.yaml"));
-    let run = json_of(&dir, "run i.yaml --set run.duration=200s");
+    let dir = with_traces(SHOP, &SHOP_TRACES);
+    import(&dir);
+    let run = json_of(&dir, "run i.yaml --as-assumed --set run.duration=200s");
     assert_eq!(keys(&run["services"]), ["mailer", "stock", "web"]);
     assert_eq!(keys(&run["workloads"]), ["guests", "stock"]);
     assert_eq!(keys(&run["queues"]), ["mails"]);
@@ -80,14 +96,14 @@ fn an_import_has_the_services_queues_and_workloads_of_the_model() {
 
 #[test]
 fn an_import_has_the_rate_the_retries_and_the_latency_of_the_users() {
-    let dir = traced(SERVER, ALL);
-    let imported = json_of(&dir, &format!("import {TRACES} --out i.yaml"));
+    let dir = with_traces(SERVER, &SERVER_TRACES);
+    let imported = import(&dir);
     let figures = imported["check"]["agreement"]["figures"]
         .as_array()
         .unwrap();
     assert_eq!(figures.len(), 4);
     assert!(figures.iter().all(|it| it["agrees"] == true), "{imported}");
-    let run = json_of(&dir, "run i.yaml --set run.duration=400s");
+    let run = json_of(&dir, "run i.yaml --as-assumed --set run.duration=400s");
     let mean = |metric: &str| &run["metrics"][metric]["mean"];
     assert_near(mean("users.availability"), 1.0 - 0.3 * 0.3, 0.03);
     assert_near(mean("users.goodput"), 20.0 * 0.91, 0.1);
@@ -97,7 +113,7 @@ fn an_import_has_the_rate_the_retries_and_the_latency_of_the_users() {
 
 #[test]
 fn fit_finds_a_value_of_the_model() {
-    let dir = traced(SERVER, ALL);
+    let dir = with_traces(SERVER, &SERVER_TRACES);
     let guess = "{compute: {assumed: 20ms, between: [1ms, 50ms]}}";
     fs::write(
         dir.path().join("g.yaml"),
@@ -119,7 +135,7 @@ fn the_slowest_requests_are_not_taken_for_all() {
     assert!(measured(&result, "users.latency.p50").is_null());
     assert_eq!(result["undecided"].as_array().unwrap().len(), 1);
 
-    let imported = json_of(&dir, &format!("import {TRACES} --out i.yaml"));
+    let imported = import(&dir);
     assert!(
         imported["questions"][0].to_string().contains(" 105 of "),
         "{imported}"
@@ -128,7 +144,7 @@ fn the_slowest_requests_are_not_taken_for_all() {
     stormglass(dir.path(), &*fit, 2);
     let run = json_of(
         &dir,
-        "run i.yaml --set run.duration=110s --set run.warmup=10s",
+        "run i.yaml --as-assumed --set run.duration=110s --set run.warmup=10s",
     );
     assert_near(&run["metrics"]["users.issued"]["mean"], 100.0 * 20.0, 0.1);
 }
@@ -136,8 +152,9 @@ fn the_slowest_requests_are_not_taken_for_all() {
 /// Before 0.4.0, traces did not have the totals of their run.
 #[test]
 fn older_traces_are_compared_only_if_they_are_complete() {
-    for (flags, code) in [(ALL, 0), ("--slowest 100 --failed 5", 2)] {
-        let dir = traced(SERVER, flags);
+    let complete = with_traces(SERVER, &SERVER_TRACES);
+    let slowest = traced(SERVER, "--slowest 100 --failed 5");
+    for (dir, code) in [(complete, 0), (slowest, 2)] {
         let older = read(&dir, TRACES).replace("stormglass.run.", "other.");
         fs::write(dir.path().join("older.json"), older).unwrap();
         stormglass(dir.path(), "validate m.yaml --against older.json", code);
@@ -148,7 +165,7 @@ fn older_traces_are_compared_only_if_they_are_complete() {
 fn an_outage_that_the_model_lacks_is_a_doubt() {
     let outage = "faults: [{at: 9s, for: 9s, crash: {service: db}}]";
     let dir = traced(&format!("{SERVER}{outage}"), ALL);
-    json_of(&dir, &format!("import {TRACES} --out i.yaml"));
+    import(&dir);
     let model = read(&dir, "i.yaml");
     let (_, doubts) = model.split_once("\ndoubts:").unwrap();
     assert!(doubts.contains("db.query: "), "{doubts}");
@@ -168,8 +185,8 @@ queues:
 workloads: {users: {target: web.page, arrivals: {poisson: {rate: 20/s}}}}
 ";
     let dir = traced(model, ALL);
-    json_of(&dir, &format!("import {TRACES} --out i.yaml"));
-    let run = json_of(&dir, "run i.yaml");
+    import(&dir);
+    let run = json_of(&dir, "run i.yaml --as-assumed");
     let mean = |metric: &str| run["metrics"][metric]["mean"].as_f64().unwrap();
     let share = mean("services.audit.arrivals") / mean("queues.mails.published");
     assert_near(&share.into(), 0.5 * 0.5, 0.15);

@@ -3,7 +3,7 @@
 //! `web` and `stock` each take 10 ms of a request on one host. If that is CPU time on one core, they carry 50 requests per
 //! second. The traces do not show it, as no two requests overlap.
 
-use crate::support::{capacity_range, folder, stormglass};
+use crate::support::{UNRANKED, capacity_range, folder, stormglass};
 use serde_json::{Value, json};
 use std::fs;
 use tempfile::TempDir;
@@ -43,6 +43,13 @@ fn recording() -> TempDir {
     )])
 }
 
+/// The recording, and its model in `shop.yaml`.
+fn imported() -> TempDir {
+    let dir = recording();
+    stormglass(dir.path(), &format!("{IMPORT} {UNRANKED}"), 4);
+    dir
+}
+
 fn ask(dir: &TempDir, line: &str, code: i32) -> Value {
     serde_json::from_str(&stormglass(dir.path(), &*format!("{line} --format json"), code).0)
         .unwrap()
@@ -76,8 +83,7 @@ fn every_command_has_the_range_however_short_its_time() {
 #[test]
 fn no_hardware_is_advised_if_workers_may_be_the_limit() {
     // One worker carries 100 requests per second. That is more than one core does, but less than the assumed cores.
-    let dir = recording();
-    stormglass(dir.path(), IMPORT, 0);
+    let dir = imported();
     let known = " --set services.web.workers=10000 --set services.stock.workers=10000";
     let are_open = [known, ""].map(|set| {
         let line = format!("size shop.yaml --load 80/s --set run.duration=30s --time 8steps{set}");
@@ -88,8 +94,7 @@ fn no_hardware_is_advised_if_workers_may_be_the_limit() {
 
 #[test]
 fn only_a_load_inside_the_range_is_doubted() {
-    let dir = recording();
-    stormglass(dir.path(), IMPORT, 0);
+    let dir = imported();
     for command in ["run", "explain"] {
         let doubts = ["10/s", "80/s"].map(|load| {
             let line =
@@ -102,8 +107,7 @@ fn only_a_load_inside_the_range_is_doubted() {
 
 #[test]
 fn a_study_of_several_loads_is_doubted_if_any_is_inside_the_range() {
-    let dir = recording();
-    stormglass(dir.path(), IMPORT, 0);
+    let dir = imported();
     let file = dir.path().join("shop.yaml");
     let fault = "faults: [{at: 5s, for: 1s, pause: {service: stock}}]\n";
     fs::write(&file, fs::read_to_string(&file).unwrap() + fault).unwrap();

@@ -28,7 +28,7 @@ fn a_guessed_service_carries_the_load_of_its_test() {
         assert!(capacity_range(&imported)[0] >= 2e3, "{imported}");
         let run = json_of(
             &dir,
-            "run m.yaml --set run.duration=20s --set run.warmup=2s",
+            "run m.yaml --as-assumed --set run.duration=20s --set run.warmup=2s",
         );
         assert_near(&run["metrics"]["api-users.goodput"]["mean"], 2e3, 0.05);
         assert_near(&run["metrics"]["api-users.latency.p50"]["mean"], ms, 1.0);
@@ -80,10 +80,12 @@ fn span(trace: u64, id: u64, parent: u64, (service, kind): (&str, &str), tags: V
     })
 }
 
-fn deliveries_per_message(spans: Vec<Value>) -> Value {
+/// The import gets no time to check its model. It exits with 4 if there are requests to check it by, and else with 0.
+fn deliveries_per_message(spans: Vec<Value>, import_code: i32) -> Value {
     let dir = folder(&[("traces.json", &Value::from(spans).to_string())]);
-    json_of(&dir, "import traces.json --rate 10/s --out m.yaml");
-    let run = json_of(&dir, "run m.yaml");
+    let import = "import traces.json --rate 10/s --time 0steps --out m.yaml";
+    stormglass(dir.path(), import, import_code);
+    let run = json_of(&dir, "run m.yaml --as-assumed");
     let mean = |metric: &str| run["metrics"][metric]["mean"].as_f64().unwrap();
     (mean("queues.mails.delivered") / mean("queues.mails.published")).into()
 }
@@ -92,7 +94,7 @@ fn deliveries_per_message(spans: Vec<Value>) -> Value {
 fn a_failing_consumer_gets_a_message_as_often_as_in_the_traces() {
     let failure = || json!({"kafka.topic": "mails", "error": "bad payload"});
     let alone = (1..=20).map(|trace| span(trace, 1, 0, ("mailer", "CONSUMER"), failure()));
-    assert_near(&deliveries_per_message(alone.collect()), 1.0, 0.01);
+    assert_near(&deliveries_per_message(alone.collect(), 0), 1.0, 0.01);
 
     let mut thrice = Vec::new();
     for trace in 1..=20 {
@@ -101,7 +103,7 @@ fn a_failing_consumer_gets_a_message_as_often_as_in_the_traces() {
         thrice.push(span(trace, 2, 1, ("web", "PRODUCER"), topic));
         thrice.extend((3..6).map(|id| span(trace, id, 2, ("mailer", "CONSUMER"), failure())));
     }
-    assert_near(&deliveries_per_message(thrice), 3.0, 0.01);
+    assert_near(&deliveries_per_message(thrice, 4), 3.0, 0.01);
 }
 
 #[test]
@@ -110,7 +112,7 @@ fn messages_alone_give_the_rate() {
     let spans = (1..=100).map(|trace| span(trace, 1, 0, ("mailer", "CONSUMER"), topic()));
     let dir = folder(&[("traces.json", &Value::from_iter(spans).to_string())]);
     json_of(&dir, "import traces.json --out m.yaml");
-    let run = json_of(&dir, "run m.yaml --set run.duration=30m");
+    let run = json_of(&dir, "run m.yaml --as-assumed --set run.duration=30m");
     assert_near(&run["metrics"]["mails.throughput"]["mean"], 1.0, 0.1);
 }
 
@@ -122,7 +124,7 @@ fn a_request_whose_caller_had_given_up_fails_once() {
     let imported = json_of(&dir, "import traces.json --rate 50/s --out m.yaml");
     let mut notes = imported["notes"].as_array().unwrap().iter();
     assert!(notes.any(|note| note["about"] == "status 499 or 460"));
-    let run = json_of(&dir, "run m.yaml");
+    let run = json_of(&dir, "run m.yaml --as-assumed");
     assert_near(&run["metrics"]["work.availability"]["mean"], 0.8, 0.03);
 }
 
@@ -178,7 +180,7 @@ services:
             let dir = folder(&[("traces.json", &traces), ("compose.yaml", kafka)]);
             let import = format!("import traces.json --time 0steps --out m.yaml {others}");
             stormglass(dir.path(), import.trim(), 4);
-            let run = json_of(&dir, "run m.yaml");
+            let run = json_of(&dir, "run m.yaml --as-assumed");
             let latency = run["metrics"]["work.latency.p50"]["mean"].as_f64().unwrap();
             let model = read(&dir, "m.yaml");
             assert!(

@@ -14,6 +14,10 @@ pub(crate) const NO_RANKING: &str = "--set  failure_rates.instance=none  --set  
     --set  failure_rates.zone=none  --set  failure_rates.dependency=none  --set  failure_rates.part=none  \
     --set  failure_rates.surge=none  --set  failure_rates.restart=none  --set  failure_rates.bad_push=none";
 
+/// Ends an import after it has compared its model with the traces, and before it ranks its questions, which takes most of
+/// its time. The model is that of a whole import, and the exit code is 4.
+pub(crate) const UNRANKED: &str = "--time 2steps";
+
 /// Arguments: a list, or one text with spaces between them.
 pub(crate) trait Arguments {
     fn list(&self) -> Vec<&str>;
