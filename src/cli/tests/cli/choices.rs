@@ -11,7 +11,7 @@ macro_rules! model {
 }
 
 fn table(model: &str, replications: u32) -> Value {
-    let args = format!("--scenario  all  --replications  {replications}");
+    let args = format!("--scenario  all  --replications  {replications}  --as-assumed");
     ask(model, "compare", &args, 0)["by_scenario"].take()
 }
 
@@ -30,7 +30,7 @@ fn retries_that_collapse_are_a_trade_off_and_are_named() {
     assert!((many["break_even"].as_f64().unwrap() - 19.0).abs() < 1.0);
     let page = page(
         model!("retry_storm_advised"),
-        "compare m.yaml --scenario all --replications 2",
+        "compare m.yaml --scenario all --replications 2 --as-assumed",
     );
     assert!(!page.contains("Take"), "{page}");
     assert_eq!(page.matches("not in the run").count(), 2, "{page}");
@@ -49,7 +49,10 @@ fn a_small_gain_does_not_pay_for_a_large_loss() {
 fn a_wide_interval_hides_no_collapse() {
     let model = model!("unclear_hides_collapse");
     assert_eq!(table(model, 6)["settings"][0]["name"], "m");
-    let page = page(model, "compare m.yaml --scenario all --replications 6");
+    let page = page(
+        model,
+        "compare m.yaml --scenario all --replications 6 --as-assumed",
+    );
     assert!(page.contains("/6]"), "{page}");
 }
 

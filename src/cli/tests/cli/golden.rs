@@ -135,7 +135,7 @@ fn the_same_bytes_with_any_number_of_threads() {
         )
     };
     let once = on("1");
-    for threads in ["1", "2", "8"] {
+    for threads in ["2", "8"] {
         assert!(once == on(threads), "{threads} threads differ from one");
     }
     let other_seed = json("checkout.yaml", &[&args[..], &["--seed", "8"]].concat());

@@ -1,7 +1,7 @@
 //! Nothing is met while users lose. Each model in `harms/` has a loss that its figures hide.
 
 use crate::fixtures::review_harms::STANDBY;
-use crate::support::{ask, assert_near, folder, stormglass};
+use crate::support::{ask, assert_near, folder, json_of, stormglass};
 use serde_json::{Value, json};
 
 macro_rules! model {
@@ -119,14 +119,13 @@ fn wrong_orders_can_have_an_objective() {
 
 #[test]
 fn every_saga_whose_undo_fails_is_stuck() {
-    let run = ask(model!("undo"), "run", "--duration  3m", 0);
+    let dir = folder(&[("m.yaml", model!("undo"))]);
+    let run = json_of(&dir, "run m.yaml --duration 3m --out out");
     let sagas = &run["transactions"]["booking.make"];
     assert!(
         sagas["stuck"].as_u64() > Some(20) && sagas["stuck"] == sagas["aborted"],
         "{sagas}"
     );
-    let dir = folder(&[("m.yaml", model!("undo"))]);
-    stormglass(dir.path(), "run m.yaml --out out", 0);
     let (page, _) = stormglass(dir.path(), "explain out --no-fixes", 0);
     assert!(page.contains("`money.return` failed"), "{page}");
     // An undo that fails now and then ends.

@@ -176,13 +176,15 @@ scenarios:
         (" --scenario real", true),
         (" --set policies.limited.rate_limit.gcra.rate=70/s", true),
     ] {
-        let output = stormglass(&format!("explain model.yaml --format json{args}"), model);
-        assert!(output.status.success(), "{}", printed(&output));
+        // The scenarios are read before the search for fixes, which is cut short.
+        let explain = format!("explain model.yaml --time 6steps{args}");
+        let output = stormglass(&format!("{explain} --format json"), model);
+        assert_eq!(output.status.code(), Some(4), "{}", printed(&output));
         let answer: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
         let warnings = answer["search"]["warnings"].to_string();
         assert_eq!(warnings.contains("unlimited"), is_left_out, "{warnings}");
         if is_left_out {
-            let text = printed(&stormglass(&format!("explain model.yaml{args}"), model));
+            let text = printed(&stormglass(&explain, model));
             assert!(text.contains("`unlimited`"), "{text}");
         }
     }

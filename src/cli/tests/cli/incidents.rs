@@ -81,7 +81,7 @@ faults: [{at: 10s, pause: {service: db}}]
 #[test]
 fn a_crash_and_the_return_from_it_are_two_incidents() {
     let dir = folder(&[("m.yaml", &shipped("failover_paxos"))]);
-    let (page, _) = stormglass(dir.path(), "run m.yaml", 0);
+    let (page, _) = stormglass(dir.path(), "run m.yaml --duration 90s --replications 2", 0);
     let starts = ["1:00–1:0", "1:20–1:2"];
     let has = |start| page.lines().any(|line| line.starts_with(start));
     assert_eq!(starts.map(has), [true; 2], "{page}");

@@ -13,6 +13,8 @@ use std::time::Duration;
 use tempfile::TempDir;
 
 const MODELS: [&str; 2] = ["shop.yaml", "calm.yaml"];
+/// A command that reads the folder `out`, and writes nothing of its own into it.
+const READ: &str = "report out --out page.html";
 
 /// What a run of each of [`MODELS`] leaves. The second one leaves fewer charts: nothing fails in it.
 static RESULTS: LazyLock<[Files; 2]> = LazyLock::new(|| {
@@ -66,7 +68,7 @@ fn a_kill_at_any_moment_leaves_one_run() {
             files.all(|(name, bytes)| run.get(name) == Some(bytes))
         };
         assert!(RESULTS.iter().any(is_of), "{:?}", seen.keys());
-        stormglass(dir.path(), "explain out --no-fixes", 0);
+        stormglass(dir.path(), READ, 0);
         let whole = comparable(&out);
         assert!(RESULTS.contains(&whole), "{:?}", whole.keys());
         assert!(!out.join(".stormglass").exists());
@@ -104,7 +106,7 @@ fn a_full_disk_leaves_the_first_run() {
         assert_eq!(output.status.code(), Some(1));
         let error = text(output.stderr);
         assert!(error.contains("--out"), "{error}");
-        stormglass(dir.path(), "explain out --no-fixes", 0);
+        stormglass(dir.path(), READ, 0);
         assert!(comparable(&dir.path().join("out")) == RESULTS[0]);
         assert!(!dir.path().join("out/.stormglass").exists());
     }
@@ -197,8 +199,8 @@ fn an_interrupt_shows_and_keeps_what_is_finished() {
         (&stability, "stability.json"),
     ] {
         let dir = shop();
-        let long = "{name: long, model: shop.yaml, replications: 2, \
-                    vary: {run.seed: {from: 1, to: 5000, steps: 5000}}}";
+        let long =
+            "{name: long, model: shop.yaml, replications: 2, vary: {run.duration: [20s, 80000h]}}";
         fs::write(dir.path().join("long.yaml"), long).unwrap();
         let mut wait = 200;
         for (signal, code) in [("INT", 130), ("TERM", 143)] {

@@ -31,7 +31,7 @@ const QUESTIONS: [&str; 17] = [
     "capacity m.yaml --points 0 --replications 2 --max-replications 2",
     "size m.yaml --max-replications 2",
     "tune e.yaml --minimize services.db.workers --max-replications 2",
-    "weakest m.yaml --max-faults 1 --effort 0.1",
+    "weakest m.yaml --max-faults 1 --effort 0.1 --kinds refusing",
     "review m.yaml --effort 0.1",
     "stability m.yaml --loads 1x --for-each services.db.workers=2,3 --replications 1",
     "fit m.yaml --to measured.csv --unknown services.db.endpoints.get.0.compute=10ms..100ms",

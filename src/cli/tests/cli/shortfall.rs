@@ -61,7 +61,7 @@ scenarios: {{{scenarios}}}"
 
 fn settings(seed: usize) -> Vec<Setting> {
     let dir = folder(&[("m.yaml", &model(seed))]);
-    let command = "compare m.yaml --scenario all --replications 4 --out out";
+    let command = "compare m.yaml --scenario all --replications 4 --as-assumed --out out";
     stormglass(dir.path(), command, 0);
     let table = std::fs::read_to_string(dir.path().join("out/scenarios.csv")).unwrap();
     let (heading, lines) = table.split_once('\n').unwrap();

@@ -258,13 +258,21 @@ fn what_new_writes_is_valid_and_runs() {
     let shop = dir.path().join("shop");
     assert_eq!(names(&shop), ["experiment.yaml", "model.yaml"]);
     stormglass(dir.path(), "check shop/model.yaml", 0);
-    stormglass(dir.path(), "run shop/model.yaml --duration 30s", 0);
+    stormglass(
+        dir.path(),
+        "run shop/model.yaml --duration 30s --replications 1",
+        0,
+    );
     // Nothing fails in it.
     let mut calm = FILES.to_vec();
     calm.retain(|name| !name.starts_with("cascade") && !name.starts_with("failures"));
     assert_eq!(names(&dir.path().join("output/first-model")), calm);
 
-    stormglass(dir.path(), "sweep shop/experiment.yaml", 0);
+    stormglass(
+        dir.path(),
+        "sweep shop/experiment.yaml --set run.duration=25s",
+        0,
+    );
 
     // It leaves alone what is there, and then does not write the other file either.
     fs::write(shop.join("model.yaml"), "mine").unwrap();
@@ -287,7 +295,9 @@ fn synthetic_models_pass_every_check_and_meet_their_objectives() {
         stormglass(dir.path(), &format!("check --strict {model}"), 0);
         stormglass(
             dir.path(),
-            &format!("run {model} --duration 3s --warmup 1s --fail-on slo"),
+            &format!(
+                "run {model} --duration 3s --warmup 1s --replications 4 --fail-on slo --format json"
+            ),
             0,
         );
     }

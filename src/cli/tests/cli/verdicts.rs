@@ -128,6 +128,7 @@ fn a_fault_that_hardly_struck_makes_the_verdict_unclear() {
     assert_eq!(json(&crashy, long, 0)["slo"][0]["verdict"], "missed");
 }
 
+/// The report takes more steps at one instant than a run may.
 #[test]
 fn a_run_that_did_not_finish_has_no_verdict() {
     let cut = "
@@ -135,10 +136,10 @@ run: {duration: 60s}
 slo: {workloads: {u: {availability: 99%}}}
 services:
   s: {workers: 4, endpoints: {e: [{compute: 10ms}]}}
-  report: {endpoints: {e: [{compute: 10ms}]}}
+  report: {endpoints: {e: [repeat: {times: 10000, steps: [repeat: {times: 10000, steps: []}]}]}}
 workloads:
   u: {target: s.e, arrivals: {poisson: {rate: 100/s}}}
-  nightly: {target: report.e, batch: {size: 5000000, at: 10s}}
+  nightly: {target: report.e, batch: {size: 1, at: 10s}}
 faults: [{at: 30s, crash: {service: s}}]
 ";
     let page = said(cut, "run m.yaml --fail-on slo", 3);

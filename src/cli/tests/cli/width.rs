@@ -1,7 +1,9 @@
 //! Pages fit the terminal, however narrow it is, and have colours only on request.
 
 use crate::support::{command, finish, folder};
+use api::{Progress, Project, RunRequest, Style};
 use assert_cmd::cargo::cargo_bin;
+use model::Set;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use tempfile::TempDir;
@@ -40,13 +42,21 @@ fn too_wide(page: &str, columns: usize) -> Vec<&str> {
 
 #[test]
 fn the_page_of_a_run_fits_the_columns() {
-    let dir = tempfile::tempdir().unwrap();
     for model in MODELS {
-        let file = models().join(format!("{model}.yaml"));
-        let file = file.to_str().unwrap();
+        let short = [
+            Set::new("run.duration", "15s"),
+            Set::new("run.warmup", "1s"),
+            Set::new("run.replications", "2"),
+        ];
+        let project = Project::open(models().join(format!("{model}.yaml"))).with_sets(short);
+        let answer = project.ask(RunRequest::default(), &Progress::new());
+        let run = answer.unwrap().result;
         for columns in [40, 60] {
-            let run = ["run", file, "--duration", "15s", "--warmup", "1s"];
-            let page = printed(dir.path(), columns, &run);
+            let style = Style {
+                width: columns,
+                ..Style::default()
+            };
+            let page = run.page_in(Some("output/shop"), &style);
             assert_eq!(
                 too_wide(&page, columns),
                 Vec::<&str>::new(),
@@ -83,10 +93,11 @@ fn place() -> TempDir {
 }
 
 #[test]
-fn the_pages_of_other_commands_fit_the_columns() {
+fn the_pages_of_the_commands_fit_the_columns() {
     let dir = place();
     for columns in [40, 60, 100] {
         for args in [
+            "run till.yaml --replications 1",
             "sweep tills.yaml",
             "compare till.yaml --with services.till.instances=3 --replications 3",
             "capacity till.yaml --calm --replications 2 --max-replications 2 --points 3 --without instance:till-1",
@@ -108,7 +119,7 @@ fn the_pages_of_other_commands_fit_the_columns() {
 #[test]
 fn a_pipe_is_as_wide_as_columns_says() {
     let dir = place();
-    let args = ["run", "till.yaml", "--duration", "5s"];
+    let args = ["trace", "till.yaml"];
     let width = |columns: Option<&str>| {
         let mut command = command(dir.path(), &args);
         command.envs(columns.map(|columns| ("COLUMNS", columns)));

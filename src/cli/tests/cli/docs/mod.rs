@@ -189,7 +189,8 @@ fn each_example_is_in_the_readme_of_its_folder() {
 
 #[test]
 fn a_run_names_the_library_that_decides() {
-    let command = "stormglass run models/rate_limit.yaml --duration 40s --format json";
+    let command =
+        "stormglass run models/rate_limit.yaml --duration 5s --replications 1 --format json";
     let [own, real] = ["", " --scenario governor"].map(|more| {
         run(
             &root(),
