@@ -16,7 +16,7 @@ fn page(model: &str) -> String {
 
 #[test]
 fn a_missed_latency_is_not_blamed_on_rejected_calls() {
-    let model = include_str!("first_fixes/trial_calls.yaml");
+    let model = include_str!("../long/searches/first_fixes/trial_calls.yaml");
     let page = page(model);
     assert!(page.contains("trial calls"), "{page}");
     assert!(!page.contains("rejects calls"), "{page}");
@@ -81,7 +81,7 @@ faults: [{at: 10s, pause: {service: db}}]
 #[test]
 fn a_crash_and_the_return_from_it_are_two_incidents() {
     let dir = folder(&[("m.yaml", &shipped("failover_paxos"))]);
-    let (page, _) = stormglass(dir.path(), "run m.yaml", 0);
+    let (page, _) = stormglass(dir.path(), "run m.yaml --duration 90s --replications 2", 0);
     let starts = ["1:00–1:0", "1:20–1:2"];
     let has = |start| page.lines().any(|line| line.starts_with(start));
     assert_eq!(starts.map(has), [true; 2], "{page}");

@@ -2,7 +2,7 @@
 //!
 //! A fingerprint is the hash of all events of a run. It cannot be computed by hand, so that the table does not prove
 //! anything correct: it only shows when behaviour has changed. A change that is meant to change it says so in the
-//! changelog, and writes the new table with `INSTA_UPDATE=always cargo test --workspace --test golden`.
+//! changelog, and writes the new table with `INSTA_UPDATE=always cargo test --workspace --test cli golden`.
 
 use assert_cmd::Command;
 use model::Set;
@@ -135,7 +135,7 @@ fn the_same_bytes_with_any_number_of_threads() {
         )
     };
     let once = on("1");
-    for threads in ["1", "2", "8"] {
+    for threads in ["2", "8"] {
         assert!(once == on(threads), "{threads} threads differ from one");
     }
     let other_seed = json("checkout.yaml", &[&args[..], &["--seed", "8"]].concat());

@@ -1,8 +1,6 @@
 //! The documentation is true: its models are sound, the reference misses no key, and its links lead somewhere.
 //! `long/manual` runs its commands.
 
-#![cfg(unix)] // commands are written for a shell
-
 mod architecture;
 mod pages;
 mod quick_reference;
@@ -191,7 +189,8 @@ fn each_example_is_in_the_readme_of_its_folder() {
 
 #[test]
 fn a_run_names_the_library_that_decides() {
-    let command = "stormglass run models/rate_limit.yaml --duration 40s --format json";
+    let command =
+        "stormglass run models/rate_limit.yaml --duration 5s --replications 1 --format json";
     let [own, real] = ["", " --scenario governor"].map(|more| {
         run(
             &root(),
