@@ -9,6 +9,10 @@
 //! autoscaling) are `stations` around it, each in a folder of its own.
 //!
 //! This crate reads no files, computes no statistics, and uses no threads.
+#![allow(
+    missing_docs,
+    reason = "many items are public only to other crates and tests of stormglass"
+)]
 
 pub mod cause;
 mod cause_counts;

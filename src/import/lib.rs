@@ -6,6 +6,10 @@
 //! `export` goes back from a changed model to the files.
 //!
 //! Nothing is simulated here but single servers that a CPU limit throttles (in `traces`).
+#![allow(
+    missing_docs,
+    reason = "many items are public only to other crates and tests of stormglass"
+)]
 
 mod answers;
 pub mod complete;

@@ -12,6 +12,10 @@
 //! | `types` | the checked model | `syntax` |
 //! | `language` | a tree to a checked model; the schema | all three |
 //! | `lint` | warnings about a valid model | `types`, `syntax` |
+#![allow(
+    missing_docs,
+    reason = "many items are public only to other crates and tests of stormglass"
+)]
 
 pub mod language;
 pub mod lint;

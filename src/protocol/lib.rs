@@ -15,6 +15,10 @@
 //! | [`saga`] | steps that are compensated | Garcia-Molina, Salem 1987 |
 //! | [`tcc`] | reservations that expire | Pardon, Pautasso 2011 |
 //! | [`two_phase_commit`] | atomic commitment, presumed abort | Mohan, Lindsay, Obermarck 1986 |
+#![allow(
+    missing_docs,
+    reason = "many items are public only to other crates and tests of stormglass"
+)]
 
 pub mod broker;
 pub mod deploy;

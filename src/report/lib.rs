@@ -6,6 +6,10 @@
 //!
 //! The crate `media` writes numbers, words, documents and charts. Here are the `sections` that commands share, and a module for
 //! each command. This file gives their items the public paths.
+#![allow(
+    missing_docs,
+    reason = "many items are public only to other crates and tests of stormglass"
+)]
 
 pub mod capacity;
 mod change;

@@ -33,7 +33,7 @@ const TIMES: [&str; 5] = [
     "%H%M%S%.f",
 ];
 /// Other numbers are no years: `%Y` also takes a short year, or a day.
-pub(crate) const YEARS: std::ops::RangeInclusive<u32> = 1900..=2199;
+pub const YEARS: std::ops::RangeInclusive<u32> = 1900..=2199;
 
 /// The days of a spreadsheet in the years from 2000 to 2064.
 const SPREADSHEET_DAYS: std::ops::Range<f64> = 36_526.0..60_000.0;

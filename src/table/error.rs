@@ -66,7 +66,7 @@ pub fn truncated(text: &str) -> Cow<'_, str> {
     Cow::Owned(start.replace(char::is_control, " ") + ELLIPSIS)
 }
 
-pub(crate) fn quoted(cell: &str) -> String {
+pub fn quoted(cell: &str) -> String {
     match cell {
         "" => "an empty cell".to_owned(),
         _ => format!("`{}`", truncated(cell)),

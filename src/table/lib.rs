@@ -2,18 +2,21 @@
 //! refused, with the line and what to do.
 //!
 //! `text` decodes bytes, and `rows` splits them. `number`, `date`, `unit` and `words` read one cell or heading. A [`Table`] has the
-//! columns that another program has named, a [`Column`] is one that a model names, and [`forecast`] finds its own.
+//! columns that another program has named, a [`Column`] is one that a model names, and the crate `forecast` finds its own.
+#![allow(
+    missing_docs,
+    reason = "many items are public only to other crates and tests of stormglass"
+)]
 
 mod column;
-mod date;
-mod error;
-pub mod forecast;
+pub mod date;
+pub mod error;
 mod named;
 mod number;
-mod rows;
+pub mod rows;
 mod text;
 mod unit;
-mod words;
+pub mod words;
 pub mod write;
 
 pub use column::{Column, Counts, Period, UsedColumn, only_columns};

@@ -52,7 +52,7 @@ impl Decimal {
     }
 
     /// `None` if a number has neither sign, or may have one between its thousands.
-    pub(crate) fn shown_by(number: &str) -> Option<Self> {
+    pub fn shown_by(number: &str) -> Option<Self> {
         let number = number.split(['e', 'E']).next()?;
         let (whole, fraction) = number
             .trim_start_matches(['+', '-'])

@@ -57,7 +57,7 @@ impl Row {
 }
 
 /// Goes through the rows of a file, with one in memory at a time.
-pub(crate) struct Rows<'a> {
+pub struct Rows<'a> {
     reader: csv::Reader<Take<Box<dyn Read + 'a>>>,
     record: csv::ByteRecord,
     pub(crate) row: Row,
@@ -83,7 +83,7 @@ impl<'a> Rows<'a> {
         }
     }
 
-    pub(crate) fn of_text(text: &str, separator: char) -> Self {
+    pub fn of_text(text: &str, separator: char) -> Self {
         // A quotation mark begins a cell, also after a space.
         let text = text.replace(&format!("{separator} \""), &format!("{separator}\""));
         let mut text = text.replace("\r\n", "\n").replace('\r', "\n");
@@ -126,7 +126,7 @@ impl<'a> Rows<'a> {
     }
 
     /// The first rows, up to a number.
-    pub(crate) fn all(mut self, most: usize) -> Result<Vec<Row>, Error> {
+    pub fn all(mut self, most: usize) -> Result<Vec<Row>, Error> {
         let mut all = Vec::new();
         while all.len() < most
             && let Some(row) = self.next()?
@@ -158,7 +158,7 @@ fn named_separator(text: &str) -> Option<char> {
 }
 
 /// The sign that most lines have equally often outside of quotes.
-pub(crate) fn separator_of(text: &str) -> char {
+pub fn separator_of(text: &str) -> char {
     let steadiness = |sign: &char| {
         let count = |line: &str| {
             line.split('"')

@@ -71,7 +71,7 @@ pub struct Unit {
     /// The seconds in which they are counted.
     pub period_s: Option<f64>,
     /// Whether it names a period in a way that may be its unit or not, as `hourly peak` does.
-    pub(crate) is_unclear: bool,
+    pub is_unclear: bool,
 }
 
 impl Unit {
@@ -81,7 +81,7 @@ impl Unit {
     }
 
     /// The unit of a text, and its words that say something else.
-    pub(crate) fn with_other_words(text: &str) -> (Self, Vec<String>) {
+    pub fn with_other_words(text: &str) -> (Self, Vec<String>) {
         let (mut factor, mut periods, mut others) = (1.0, Vec::new(), Vec::new());
         let (words, mut mentions_a_period) = (words(text), false);
         let mut rest = &words[..];
@@ -119,12 +119,12 @@ impl Unit {
     }
 
     /// Takes on the period of a cell or a note. False if it has another one already.
-    pub(crate) fn adopt(&mut self, period_s: Option<f64>) -> bool {
+    pub fn adopt(&mut self, period_s: Option<f64>) -> bool {
         period_s.is_none_or(|other| *self.period_s.get_or_insert(other) == other)
     }
 
     /// Whether a text speaks of requests.
-    pub(crate) fn names_requests(text: &str) -> bool {
+    pub fn names_requests(text: &str) -> bool {
         words(text).iter().any(|word| is_in(REQUESTS, word))
     }
 }

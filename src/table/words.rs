@@ -2,14 +2,14 @@
 
 use itertools::Itertools;
 
-pub(crate) const TOTALS: &str =
+pub const TOTALS: &str =
     "total totals sum overall gesamt summe somme suma totale totaal 合计 总计 合計";
 const OTHER_SUMMARIES: &str = "subtotal average avg mean median mittelwert moyenne media 平均";
 /// What people and programs write where they have no number.
 const PLACEHOLDERS: &str = "- -- – ? tbd n/a na nan null none nil";
 
 /// In lower case. A slash is the word `per`, and each Chinese or Japanese sign of a unit is a word.
-pub(crate) fn words(text: &str) -> Vec<String> {
+pub fn words(text: &str) -> Vec<String> {
     let spaced = String::from_iter(text.to_lowercase().chars().map(|sign| match sign {
         '/' => " per ".to_owned(),
         '×' => "x".to_owned(),
@@ -25,20 +25,20 @@ pub(crate) fn words(text: &str) -> Vec<String> {
 }
 
 /// Whether a list with spaces has a word.
-pub(crate) fn is_in(list: &str, word: &str) -> bool {
+pub fn is_in(list: &str, word: &str) -> bool {
     list.split(' ').any(|own| own == word)
 }
 
 /// Whether a word labels the total or the average of other rows.
-pub(crate) fn sums_up(word: &str) -> bool {
+pub fn sums_up(word: &str) -> bool {
     is_in(TOTALS, word) || is_in(OTHER_SUMMARIES, word)
 }
 
-pub(crate) fn is_placeholder(cell: &str) -> bool {
+pub fn is_placeholder(cell: &str) -> bool {
     is_in(PLACEHOLDERS, &cell.to_lowercase())
 }
 
 /// What a spreadsheet shows for a formula that has failed: `#REF!`, `#NAME?` or `#N/A`.
-pub(crate) fn is_formula_error(cell: &str) -> bool {
+pub fn is_formula_error(cell: &str) -> bool {
     cell.starts_with('#') && cell.ends_with(['!', '?', 'A'])
 }

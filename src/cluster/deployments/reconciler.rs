@@ -15,6 +15,7 @@ use model::{
     Discovery, Model, ReconcilerSettings, Shutdown, Strategy, keeps_identity_from,
     max_instance_sets,
 };
+use sorted::Order;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
@@ -186,7 +187,7 @@ impl Deployments {
         for id in current(core, service) {
             *crowds.entry(core.reserved_node(id)).or_insert(0) += 1;
         }
-        members.sort_by_key(|&id| {
+        members.order_by_key(|&id| {
             let pod = self.pod(id);
             let state = (
                 !core.lacks_node(id),

@@ -1,6 +1,7 @@
 //! How many instances a service wants of each version, by the rules of Kubernetes' deployment controller.
 
 use protocol::deploy::{Progress, RollingUpdate};
+use sorted::Order;
 use std::cmp::Reverse;
 
 /// The position of a set among those of its service, the oldest first.
@@ -65,7 +66,7 @@ impl ReplicaSets {
         if left > 0 {
             active.reverse();
         }
-        active.sort_by_key(|set| Reverse(self.all[*set].wanted));
+        active.order_by_key(|set| Reverse(self.all[*set].wanted));
         let mut resize = |set: SetId, change: &dyn Fn(i64, i64) -> i64| {
             let wanted = i64::from(self.all[set].wanted);
             let change = change(wanted, left).max(-wanted);

@@ -6,6 +6,7 @@ use crate::cause::{ChainId, Detail};
 use crate::core::{Core, Sampled, Snapshot, Subject, TaskId};
 use clock::Instant;
 use protocol::broker::{MessageWait, OpenMessage};
+use sorted::Order;
 
 impl Queues {
     pub(crate) fn sample_messages(&self, core: &mut Core, snapshot: &Snapshot) {
@@ -47,7 +48,7 @@ impl Queues {
         if messages.is_empty() {
             return;
         }
-        messages.sort_unstable();
+        messages.order();
         messages.dedup();
         let (skipped, stride) = snapshot.selection(messages.len());
         for message in messages.into_iter().skip(skipped).step_by(stride) {

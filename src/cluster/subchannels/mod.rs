@@ -13,6 +13,7 @@ use engine::{Bits, Keyed, stream_key};
 use events::{Due, Message, Phase, Timer};
 use keepalive::Pings;
 use model::{ConnectsTo, GrpcChannel, Model};
+use sorted::Order;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The growth and the jitter of the backoff, and the least time that an attempt gets (gRPC's `connection-backoff.md`).
@@ -60,7 +61,7 @@ impl Subchannels {
                 let mut order = Vec::from_iter(0..core.services[service].instances);
                 if settings.connects_to == ConnectsTo::FirstOfShuffled {
                     let key = Keyed::child(!key, core.peers[caller.peers].number);
-                    order.sort_by_key(|host| {
+                    order.order_by_key(|host| {
                         Keyed::new(Keyed::child(key, (*host).into())).next_u64()
                     });
                 }

@@ -10,6 +10,7 @@ use protocol::ordered_map::OrderedMap;
 use protocol::transaction::Txn;
 use protocol::two_phase_commit::Checker;
 use protocol::{saga, tcc};
+use sorted::Order;
 
 /// The number of retry intervals after which a participant is reported that is still in doubt although nothing
 /// prevents an answer.
@@ -161,8 +162,8 @@ impl Transactions {
         let mut errors = Vec::new();
         for (service, mut expected) in expected.into_iter().enumerate() {
             let mut actual: Vec<_> = core.data.dirty_keys.of(service).collect();
-            actual.sort_unstable();
-            expected.sort_unstable();
+            actual.order();
+            expected.order();
             if actual != expected {
                 errors.push(format!(
                     "the marked keys of service {service} are not those that sagas have changed"

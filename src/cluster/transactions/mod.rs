@@ -49,6 +49,7 @@ use policy::Outcome;
 use protocol::ordered_map::OrderedMap;
 use protocol::transaction::{Site, Txn};
 use sites::Sites;
+use sorted::Order;
 use transaction::{Few, NOWHERE, OpenTransactions, Progress, SiteState, SiteTimer, Transaction};
 pub use unfinished::UnfinishedTransaction;
 
@@ -148,7 +149,7 @@ impl Transactions {
             _ if plan.is_pinned() => Few::from_iter(parts.iter().map(|part| part.site)),
             _ => Few::new(),
         };
-        sites.sort_unstable();
+        sites.order();
         sites.dedup();
         let sites = Few::from_iter(sites.into_iter().map(|site| (site, SiteState::default())));
         let txn = self.ongoing.insert(|txn| Transaction {

@@ -2,6 +2,10 @@
 //! about failures. Each format has a reader here, and is recognised by the content.
 //!
 //! Readers build on `document` and `files`, and on the readers of the formats that theirs can contain.
+#![allow(
+    missing_docs,
+    reason = "many items are public only to other crates and tests of stormglass"
+)]
 
 pub mod compose;
 pub mod document;

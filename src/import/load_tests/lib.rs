@@ -5,6 +5,10 @@
 //!
 //! Failed assertions and 4xx responses other than 408, 429, 460 and 499 lower the availability, but do not count as overload. Locust
 //! records no status codes, so its failures count as overload only if they are slow or vary with the load.
+#![allow(
+    missing_docs,
+    reason = "many items are public only to other crates and tests of stormglass"
+)]
 
 mod jmeter;
 mod k6;

@@ -3,6 +3,10 @@
 //! `meaning` finds the metrics of requests by type, unit and labels, and `families` refines that.
 //! Without traces, metrics give the services their endpoints, by
 //! one estimation for all families. Beside traces they give what those do not show: rates, CPU usage and the platform.
+#![allow(
+    missing_docs,
+    reason = "many items are public only to other crates and tests of stormglass"
+)]
 
 mod account;
 mod answer;

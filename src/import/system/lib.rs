@@ -1,5 +1,9 @@
 //! A system as known from files: each value with its origin. Readers fill it, and `write` turns it into a
 //! model.
+#![allow(
+    missing_docs,
+    reason = "many items are public only to other crates and tests of stormglass"
+)]
 
 mod account;
 mod autoscaler;

@@ -2,6 +2,10 @@
 //!
 //! Spans become requests with their calls, and those the [`Traces::add`]ed shape of the system. The times of its steps
 //! are [`Traces::measure`]d after the configuration has been read, which may state the limits that requests waited for.
+#![allow(
+    missing_docs,
+    reason = "many items are public only to other crates and tests of stormglass"
+)]
 
 mod balancing;
 mod broken;

@@ -1,5 +1,9 @@
 //! The forms that a result can take: text for the terminal, data files, charts, HTML, and the document that joins them.
 //! `units`, `style` and `words` say how figures and terms are written in them. Nothing here knows a command.
+#![allow(
+    missing_docs,
+    reason = "many items are public only to other crates and tests of stormglass"
+)]
 
 pub mod chart;
 pub mod data;

@@ -16,6 +16,10 @@
 //! | `stories` | the incidents of one trigger as they are shown: what happens, and rows of figures before and during it |
 //! | `summary` | an [`Explanation`]: the same evidence counted by burst, event and chain |
 //! | `reruns` | what a rerun confirms or refutes |
+#![allow(
+    missing_docs,
+    reason = "many items are public only to other crates and tests of stormglass"
+)]
 
 pub mod causes;
 pub mod content;

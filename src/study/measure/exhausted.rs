@@ -10,8 +10,7 @@ use crate::schedule::Schedule;
 use crate::windows::Windows;
 use model::Scheduling;
 use record::{Exhausted, Resource, edge};
-use sorted::Order;
-use std::collections::BTreeMap;
+use sorted::{Order, SortedMap};
 
 /// The utilization from which a service or a node is called saturated, in every result. A single server then makes
 /// requests wait nine times as long as it serves them.
@@ -36,7 +35,7 @@ pub(crate) enum Owner {
 /// The resources that were exhausted after the warm-up. Where both workers and cores are, only the cores count, as they
 /// are the cause.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Exhaustion(BTreeMap<(Owner, Resource), Exhausted>);
+pub struct Exhaustion(SortedMap<(Owner, Resource), Exhausted>);
 
 impl Exhaustion {
     pub fn of(parts: &ModelParts<'_>, windows: &Windows, schedule: &Schedule) -> Self {
@@ -47,7 +46,7 @@ impl Exhaustion {
             windows,
             window_s,
             first,
-            found: BTreeMap::new(),
+            found: SortedMap::new(),
         };
         for service in 0..parts.model.services.len() {
             finder.service(service);
@@ -88,7 +87,7 @@ struct Finder<'a> {
     window_s: f64,
     /// The first window after the warm-up.
     first: usize,
-    found: BTreeMap<(Owner, Resource), Exhausted>,
+    found: SortedMap<(Owner, Resource), Exhausted>,
 }
 
 impl Finder<'_> {

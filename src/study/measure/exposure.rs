@@ -3,7 +3,7 @@
 use model::{
     CallSite, Caller, Event, EventId, FaultKind, Model, Place, ServiceId, call_sites, timeline,
 };
-use std::collections::{BTreeMap, BTreeSet};
+use sorted::{SortedMap, SortedSet};
 
 /// The faults of a model, and its call graph.
 pub(crate) struct Exposure {
@@ -20,9 +20,9 @@ pub(crate) struct Exposure {
 /// The services and workloads that a fault affects directly.
 #[derive(Default)]
 pub struct Hit {
-    pub(crate) services: BTreeSet<ServiceId>,
+    pub(crate) services: SortedSet<ServiceId>,
     /// Those that it names, and those that wait for one of the services.
-    pub workloads: BTreeSet<usize>,
+    pub workloads: SortedSet<usize>,
 }
 
 impl Exposure {
@@ -32,7 +32,7 @@ impl Exposure {
         let events = timeline(model)
             .into_iter()
             .filter(|event| !event.id.is_load());
-        let ids = BTreeMap::from_iter(
+        let ids = SortedMap::from_iter(
             model
                 .services
                 .iter()
@@ -58,7 +58,7 @@ impl Exposure {
         );
         for workload in 0..model.workloads.len() {
             let reached = closure(&callees, vec![Caller::Workload(workload)]);
-            for service in BTreeSet::from_iter(reached.into_iter().filter_map(Caller::service)) {
+            for service in SortedSet::from_iter(reached.into_iter().filter_map(Caller::service)) {
                 users[service].push(workload);
             }
         }
@@ -154,7 +154,7 @@ fn places(model: &Model, event: &Event) -> Vec<Place> {
     }
 }
 
-type Links = BTreeMap<Caller, Vec<Caller>>;
+type Links = SortedMap<Caller, Vec<Caller>>;
 
 fn links(pairs: impl Iterator<Item = (Caller, Caller)>) -> Links {
     let mut links = Links::new();
@@ -163,8 +163,8 @@ fn links(pairs: impl Iterator<Item = (Caller, Caller)>) -> Links {
 }
 
 /// The callers in `open`, and all that can be reached from them.
-fn closure(links: &Links, mut open: Vec<Caller>) -> BTreeSet<Caller> {
-    let mut seen = BTreeSet::new();
+fn closure(links: &Links, mut open: Vec<Caller>) -> SortedSet<Caller> {
+    let mut seen = SortedSet::new();
     while let Some(next) = open.pop() {
         if seen.insert(next) {
             open.extend(links.get(&next).into_iter().flatten());

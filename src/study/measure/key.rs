@@ -6,7 +6,7 @@ use super::figures::times::Statistic;
 use super::figures::{ComponentKind, Row, kinds_of_metrics};
 use model::LatencyQuantile;
 use record::{Harm, ObjectiveRecord};
-use std::collections::BTreeMap;
+use sorted::SortedMap;
 use std::fmt;
 use std::sync::LazyLock;
 
@@ -191,7 +191,7 @@ impl Figure {
 
     /// The figure of the rows with this name, unless only users ask for it.
     pub fn named(name: &str) -> Option<Self> {
-        static BY_NAME: LazyLock<BTreeMap<String, Figure>> =
+        static BY_NAME: LazyLock<SortedMap<String, Figure>> =
             LazyLock::new(|| Figure::declared().into_iter().collect());
         BY_NAME.get(name).copied()
     }

@@ -2,6 +2,10 @@
 //!
 //! `recorder` listens to one world, and `figures` declares each figure once. `sample` gives figures their intervals,
 //! `objectives` is the one judge of all commands, and `causes` and `explain` say why requests failed.
+#![allow(
+    missing_docs,
+    reason = "many items are public only to other crates and tests of stormglass"
+)]
 
 pub mod cascade;
 pub mod causes;

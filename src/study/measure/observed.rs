@@ -32,6 +32,7 @@ use crate::windows::Windows;
 use clock::Instant;
 use cluster::LimitOwner;
 use model::Source;
+use sorted::SortedMap;
 use stats::{Histogram, Transient};
 use std::collections::BTreeMap;
 
@@ -92,10 +93,10 @@ pub struct Observed {
     pub phases: Vec<Phases>,
     pub services: Vec<Service>,
     /// By service that has one.
-    pub census: BTreeMap<usize, Census>,
+    pub census: SortedMap<usize, Census>,
     pub nodes: Vec<Node>,
     pub busiest: Busiest,
-    pub limits: BTreeMap<LimitOwner, Limit>,
+    pub limits: SortedMap<LimitOwner, Limit>,
     /// By edge.
     pub calls: Vec<Call>,
     /// By pool of connections.
@@ -115,7 +116,7 @@ pub struct Observed {
     /// By workload with keys.
     pub keys: BTreeMap<usize, HurtKeys>,
     /// By service with batching.
-    pub batches: BTreeMap<usize, Batches>,
+    pub batches: SortedMap<usize, Batches>,
     /// In the order in which the simulation numbers deployments and pushes.
     pub deployments: Vec<Deployment>,
     /// The fault, its start and its end, in the order of the starts.

@@ -1,13 +1,14 @@
 //! The endpoints and pools that a request can reach: through calls, queues and transactions, in any version and configuration.
 
 use model::{Caller, Model, ServiceId, Step, Target, calls_behind};
+use sorted::SortedSet;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// What some requests can reach.
 pub struct Reach {
-    endpoints: BTreeSet<Target>,
+    endpoints: SortedSet<Target>,
     /// Each by its service and its number there.
-    pub(crate) pools: BTreeSet<(ServiceId, usize)>,
+    pub(crate) pools: SortedSet<(ServiceId, usize)>,
 }
 
 impl Reach {
@@ -22,8 +23,8 @@ impl Reach {
         Self::of(model, called.chain(consumers).copied().collect())
     }
 
-    fn of(model: &Model, endpoints: BTreeSet<Target>) -> Self {
-        let pools = BTreeSet::from_iter(endpoints.iter().flat_map(|&target| {
+    fn of(model: &Model, endpoints: SortedSet<Target>) -> Self {
+        let pools = SortedSet::from_iter(endpoints.iter().flat_map(|&target| {
             let steps = model.steps_in_any_version(target);
             let all = 0..model.services[target.service].pools.len();
             let held = all.filter(move |pool| Step::holds(steps.clone(), *pool));

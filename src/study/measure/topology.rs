@@ -3,6 +3,7 @@
 use model::{CallSite, Model, Step, Target, call_sites, participant_calls};
 use policy::config::LayerConfig;
 use record::{Link, LinkKind, Node, NodeKind, Topology};
+use sorted::SortedSet;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The parts of a model and their connections.
@@ -99,7 +100,7 @@ fn zones(model: &Model) -> Vec<Vec<String>> {
             .into_iter()
             .take(service.instances as usize)
             .flatten();
-        let zones: BTreeSet<usize> = places.map(|(zone, _)| zone).collect();
+        let zones: SortedSet<usize> = places.map(|(zone, _)| zone).collect();
         let names = zones.into_iter().map(|zone| model.zones[zone].name.clone());
         names.filter(|_| model.zones.len() > 1).collect()
     });

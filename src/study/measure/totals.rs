@@ -7,8 +7,8 @@ use crate::metrics::Metric;
 use crate::observed::Observed;
 use crate::sample::Tally;
 use model::Model;
+use sorted::SortedMap;
 use stats::Ratio;
-use std::collections::BTreeMap;
 
 pub struct Totals {
     pub tally: Tally,
@@ -19,7 +19,7 @@ pub struct Totals {
 
 /// By the key of a kind and the number of a component, and then in the order of the kind's rows.
 #[derive(Default)]
-pub struct RowTotals(BTreeMap<(&'static str, usize), Vec<Total>>);
+pub struct RowTotals(SortedMap<(&'static str, usize), Vec<Total>>);
 
 /// One row of one component.
 #[derive(Clone, Copy)]

@@ -13,8 +13,8 @@ use crate::figures::service::ServiceTotals;
 use crate::recovery::Steps;
 use clock::{Duration, Instant};
 use cluster::{EdgeId, LimitOwner};
+use sorted::SortedMap;
 use stats::SparseHistogram;
-use std::collections::BTreeMap;
 
 /// What is recorded window by window. The other rows stay empty.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -50,7 +50,7 @@ pub struct Windows {
     /// By service, then window.
     pub services: Vec<Vec<ServiceTotals>>,
     /// By service whose ready instances are counted.
-    pub(crate) census: BTreeMap<usize, CensusWindows>,
+    pub(crate) census: SortedMap<usize, CensusWindows>,
     /// By node, then window.
     pub(crate) nodes: Vec<Vec<NodeUse>>,
     /// By pool of connections, then window: those held × nanoseconds.
@@ -62,7 +62,7 @@ pub struct Windows {
     /// For each edge with a breaker, in order: open breakers × nanoseconds by window.
     pub breakers: Vec<(EdgeId, Vec<u128>)>,
     /// Concurrency limits by window.
-    pub(crate) limits: BTreeMap<LimitOwner, Vec<LimitWindow>>,
+    pub(crate) limits: SortedMap<LimitOwner, Vec<LimitWindow>>,
     /// Only of one replication.
     pub(crate) steps: Steps,
 }
@@ -135,13 +135,13 @@ impl Windows {
             workloads: table(workloads, of_requests),
             latencies: table(workloads, 0),
             services: table(services, of_services),
-            census: BTreeMap::new(),
+            census: SortedMap::new(),
             nodes: Vec::new(),
             pools: Vec::new(),
             queues: Vec::new(),
             edges: table(edges.len(), of_requests),
             breakers,
-            limits: BTreeMap::new(),
+            limits: SortedMap::new(),
             steps: Steps::default(),
         }
     }

@@ -9,8 +9,9 @@ use crate::schedule::Schedule;
 use crate::sections::Section;
 use model::{Model, Workload, timeline};
 use record::{MetricRecord, WithinEstimate, WithinRunRecord};
+use sorted::SortedSet;
 use stats::student_t_quantile;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// A run whose latencies are worth fewer independent ones may pass the test of its sections only because it has missed
 /// the long waits.
@@ -39,7 +40,7 @@ pub fn within_run(
     let sample = Sample::new(metrics, tally, |at| {
         metrics[at].value(observed).into_iter().collect()
     });
-    let (mut estimates, mut reliable) = (BTreeMap::new(), BTreeSet::new());
+    let (mut estimates, mut reliable) = (BTreeMap::new(), SortedSet::new());
     for (at, metric) in metrics.iter().enumerate() {
         let Some(spread) = tally.sections[at] else {
             continue;

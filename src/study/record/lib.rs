@@ -3,6 +3,10 @@
 //!
 //! Times are milliseconds, rates per second, as in the results that the model language defines. Maps are
 //! ordered, so that the same run gives the same bytes.
+#![allow(
+    missing_docs,
+    reason = "many items are public only to other crates and tests of stormglass"
+)]
 
 pub mod advice;
 pub mod assumptions;

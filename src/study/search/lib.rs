@@ -3,6 +3,10 @@
 //!
 //! No question uses another, except `review`. They share the `catalogue` of what can go wrong, the `assumptions`, the search for a `cure`,
 //! `choose`, which ranks its finalists as `compare` does, and the single files here. `saved` has runs and sweeps as folders keep them. Below is what searches for a load share.
+#![allow(
+    missing_docs,
+    reason = "many items are public only to other crates and tests of stormglass"
+)]
 
 pub mod advice;
 pub mod assumptions;

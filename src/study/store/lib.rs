@@ -2,6 +2,10 @@
 //!
 //! `output` writes files, each as a whole, and never replaces what a user has changed. `folder` reads a result back.
 //! `sweep` keeps cells and shards. `migration` has what is done to the results of earlier releases.
+#![allow(
+    missing_docs,
+    reason = "many items are public only to other crates and tests of stormglass"
+)]
 
 mod details;
 pub mod folder;

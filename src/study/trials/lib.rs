@@ -5,6 +5,10 @@
 //!
 //! Below that, a `Variant` is a model with its replications so far, and `evaluate` is the one loop that runs them. `run`,
 //! `split`, `trace` and `replay` answer questions about a single model. `Progress` connects a study with its host.
+#![allow(
+    missing_docs,
+    reason = "many items are public only to other crates and tests of stormglass"
+)]
 
 pub mod baseline;
 pub mod bench;

@@ -3,12 +3,12 @@
 use super::ReviewRequest;
 use crate::project::unreadable;
 use crate::{Error, Project};
+use forecast::{Demand, Month as Row, Wanted};
 use itertools::Itertools;
 use model::{Model, Source};
 use std::io::Read;
 use study::review::{Month, ReviewPlan};
 use study::{Forecast, ForecastColumn, ForecastFile, Load, WorkloadForecast, growth_rates};
-use table::forecast::{self, Demand, Month as Row, Wanted};
 
 /// Each month takes runs of its own.
 const MAX_MONTHS: u32 = 60;

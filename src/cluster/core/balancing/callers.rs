@@ -2,6 +2,7 @@
 
 use super::{Canaries, Peers};
 use crate::core::{Address, Core, Notice, PeersId, Signal, SlotId};
+use sorted::Order;
 
 /// An instance or a workload that calls a service.
 #[derive(Clone, Copy, Debug)]
@@ -16,7 +17,7 @@ impl Core {
         let mut callers = vec![Vec::new(); self.services.len()];
         // The workloads first.
         let mut all = Vec::from_iter(self.peers.entries());
-        all.sort_by_key(|(_, it)| it.caller != SlotId::NONE);
+        all.order_by_key(|(_, it)| it.caller != SlotId::NONE);
         for (peers, it) in all {
             let address = it.address;
             callers[it.service as usize].push(Caller { address, peers });

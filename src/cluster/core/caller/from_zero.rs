@@ -7,6 +7,7 @@
 use crate::core::{CallId, Core, Event, NONE, Notice, SlotId, TaskId};
 use crate::span::Activity;
 use clock::Instant;
+use sorted::Order;
 
 impl Core {
     /// Whether an attempt of a call waits if it finds no instance.
@@ -48,7 +49,7 @@ impl Core {
     pub(crate) fn send_awaiting(&mut self, service: u32) {
         self.fill_slots(service);
         let mut rest = Vec::from_iter(self.services[service as usize].awaiting.drain());
-        rest.sort_by_key(|(since, _)| *since);
+        rest.order_by_key(|(since, _)| *since);
         for (since, root) in rest {
             if !self.end_wait(root.into(), service) {
                 self.push_awaiting(service, since, root.into());

@@ -10,6 +10,7 @@ use crate::core::{Core, SlotId};
 use crate::facts::BulkheadFact;
 use crate::observer::Reporter;
 use policy::config::LayerConfig;
+use sorted::Order;
 
 /// A layer of a channel whose state other channels use, too.
 #[derive(Clone, Copy, Debug)]
@@ -31,7 +32,7 @@ impl Core {
                         .is_some_and(|it| family.contains(&(it as usize)))
             }));
             // Peers belong to one calling instance and one called service.
-            members.sort_by_key(|id| self.channels[*id].peers);
+            members.order_by_key(|id| self.channels[*id].peers);
             let groups =
                 members.chunk_by(|a, b| self.channels[*a].peers == self.channels[*b].peers);
             for group in Vec::from_iter(groups) {

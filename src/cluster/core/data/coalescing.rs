@@ -12,6 +12,7 @@ use crate::events::Job;
 use crate::span::{BranchKind, JobTrigger};
 use engine::Stamp;
 use policy::Outcome;
+use sorted::Order;
 use std::collections::BTreeMap;
 
 /// All misses under way for which others wait, or may.
@@ -206,8 +207,8 @@ impl Core {
         let mut running: Vec<TaskId> = tasks.iter().filter(runs).copied().collect();
         let misses = self.data.misses.in_progress.values().map(|miss| miss.first);
         let mut known: Vec<TaskId> = misses.filter(|first| *first != TaskId::NONE).collect();
-        running.sort_unstable();
-        known.sort_unstable();
+        running.order();
+        known.order();
         let is_wrong = running != known;
         let what = || format!("tasks {running:?} run a miss for others, known are {known:?}");
         is_wrong.then(what).into_iter().collect()

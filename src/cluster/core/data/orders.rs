@@ -14,6 +14,7 @@ use crate::core::{Core, OrderId, Program, Table};
 use clock::Instant;
 use model::Model;
 use policy::Outcome;
+use sorted::Order as _;
 use std::collections::BTreeMap;
 
 /// The state of an order. Every order is in exactly one of them.
@@ -357,7 +358,7 @@ impl Core {
         let calls = self.live_calls().map(|call| &self.calls[call]);
         let roots = calls.filter(|call| self.data.orders.tracks(call.site.into()));
         let mut waiting: Vec<OrderId> = roots.map(|call| call.origin.order).collect();
-        waiting.sort_unstable();
+        waiting.order();
         let unanswered = orders
             .entries()
             .filter(|(_, o)| o.answer == ClientAnswer::None);

@@ -12,6 +12,7 @@ use clock::Instant;
 use engine::{Bits, Keyed};
 use model::{Model, PolicyId};
 use protocol::ordered_map::OrderedMap;
+use sorted::Order;
 use std::collections::BTreeMap;
 
 /// Draws whether a write is corrupt.
@@ -105,7 +106,7 @@ impl Revisions {
         let all = 0..self.list.iter().next().map_or(0, |it| it.policies.len());
         let pairs = all.map(|policy| (self.policy_in(from, policy), self.policy_in(to, policy)));
         let mut pairs = Vec::from_iter(pairs.filter(|(from, to)| from != to));
-        pairs.sort_unstable();
+        pairs.order();
         pairs.dedup();
         pairs
     }

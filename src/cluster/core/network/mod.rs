@@ -19,6 +19,7 @@ use clock::Duration;
 use engine::{Bits, Keyed, Sampler};
 use location::{Location, has_address};
 use model::{Model, Place};
+use sorted::Order;
 use std::hint::select_unpredictable;
 use tcp::{Connection, mean_wait_ns};
 
@@ -111,7 +112,7 @@ impl Network {
         };
         let links = model.network.links.iter();
         let mut links: Vec<_> = links.rev().collect(); // among equally close rules, the later one
-        links.sort_by_key(|rule| std::cmp::Reverse(closeness(rule.from) + closeness(rule.to)));
+        links.order_by_key(|rule| std::cmp::Reverse(closeness(rule.from) + closeness(rule.to)));
         let all = [&model.network.within_zone, &model.network.between_zones];
         let all = all
             .into_iter()

@@ -17,7 +17,7 @@ use cluster::{CauseCounts, ChainId, Chains, Detail, EdgeId, Link, Occurrences, R
 use model::FaultKind;
 use policy::Outcome;
 use record::{Cause, CauseCount, Causes, FaultSpan, UNANSWERED};
-use sorted::Order;
+use sorted::{Order, SortedMap};
 use std::collections::BTreeMap;
 
 /// The maximum number of chains in a record; all rarer ones are counted together.
@@ -97,7 +97,7 @@ impl CauseRecorder {
         let Some(chains) = chains else {
             return pooled;
         };
-        let mut known: BTreeMap<ChainId, Links> = BTreeMap::new();
+        let mut known: SortedMap<ChainId, Links> = SortedMap::new();
         for &(window, edge, end, chain, n) in &self.ended {
             let links = known
                 .entry(chain)

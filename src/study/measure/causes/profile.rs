@@ -10,7 +10,7 @@ use cluster::{ChainId, Subject, World};
 use model::{Model, QuantileLimits};
 use record::ObjectiveRecord;
 use record::profile::{Fate, Population, Profile, ProfileRow};
-use sorted::Order;
+use sorted::{Order, SortedMap};
 use stats::Histogram;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -84,7 +84,7 @@ impl PooledProfiles {
             limits.insert(subject, own);
         }
         let sums = world.sum_profile(&limits, (schedule.warmup_end, end), schedule.window);
-        let mut known: BTreeMap<ChainId, Links> = BTreeMap::new();
+        let mut known: SortedMap<ChainId, Links> = SortedMap::new();
         for ((subject, chain), rows) in sums {
             let (Some(chains), Some(own)) = (world.chains(), profiles.0.get_mut(&subject)) else {
                 continue;

@@ -9,9 +9,9 @@ use clock::Instant;
 use cluster::{Counters, PartitionLoad, ServiceCounters};
 use model::{Model, Sharing};
 use record::{Exhausted, Value};
+use sorted::SortedMap;
 use stats::Gauge;
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
 
 /// An instance that was up for less than this share of the time is full or idle by chance. It is that of
 /// `utilization_peak`.
@@ -21,9 +21,9 @@ const MIN_LIFE: f64 = 1.0 / 24.0;
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Busiest {
     /// By service.
-    instances: BTreeMap<usize, Instance>,
+    instances: SortedMap<usize, Instance>,
     /// By queue.
-    partitions: BTreeMap<usize, Partition>,
+    partitions: SortedMap<usize, Partition>,
 }
 
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -47,7 +47,7 @@ struct Partition {
 #[derive(Debug, Default)]
 pub(crate) struct BusiestRecorder {
     /// By service.
-    services: BTreeMap<usize, ServiceMarks>,
+    services: SortedMap<usize, ServiceMarks>,
     /// By queue, then partition: the totals at the end of the warm-up.
     partitions: Vec<Vec<PartitionTotals>>,
     /// The windows that have ended after the warm-up.

@@ -6,7 +6,7 @@ use crate::metrics::Unit::Count;
 use clock::Instant;
 use cluster::{CensusExtremes, Counters};
 use model::{Disruption, disruptions_of, has_instance_turnover};
-use std::collections::BTreeMap;
+use sorted::SortedMap;
 
 /// The instances of a service in one replication.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -18,8 +18,8 @@ pub struct Census {
 
 impl Census {
     /// By service, for the measured time between these two.
-    pub(crate) fn all(counters: &Counters, from: Instant, end: Instant) -> BTreeMap<usize, Self> {
-        let mut all = BTreeMap::new();
+    pub(crate) fn all(counters: &Counters, from: Instant, end: Instant) -> SortedMap<usize, Self> {
+        let mut all = SortedMap::new();
         for (&service, own) in &counters.census {
             let drain_ms = (own.draining.level() == 0)
                 .then(|| own.draining.integral(end.as_nanos()) as f64 / 1e6);

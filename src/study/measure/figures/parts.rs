@@ -4,7 +4,7 @@ use crate::exposure::Exposure;
 use crate::figures::bulkhead::Slots;
 use cluster::{Edge, LimitOwner, TransactionStep, World};
 use model::{Model, ZoneId};
-use std::collections::BTreeSet;
+use sorted::SortedSet;
 use std::sync::OnceLock;
 
 /// The parts of a model that have figures. They are the same in every world of the model.
@@ -19,7 +19,7 @@ pub struct ModelParts<'a> {
     /// By service: whether it has several instances, and the load of each is measured.
     pub(crate) has_busiest: Vec<bool>,
     /// Where concurrency limits are.
-    pub(crate) limits: BTreeSet<LimitOwner>,
+    pub(crate) limits: SortedSet<LimitOwner>,
     /// The nodes with `cores` or `memory`.
     pub(crate) nodes: Vec<(ZoneId, u32)>,
     /// Whether instances can be down at all, so that something may be sent to them.

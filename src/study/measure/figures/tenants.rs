@@ -7,8 +7,8 @@ use crate::metrics::Unit::Ratio;
 use clock::Duration;
 use cluster::{KeyCounts, MessageFact};
 use model::Model;
+use sorted::SortedMap;
 use stats::Histogram;
-use std::collections::BTreeMap;
 
 /// A key with a lower availability is down.
 const DOWN: f64 = 0.25;
@@ -63,7 +63,7 @@ fn shared_queues(model: &Model) -> Vec<(usize, usize)> {
 
 /// Counts the messages of each workload in the queues that it shares.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct MessageRecorder(BTreeMap<(usize, usize), (Messages, Histogram)>);
+pub(crate) struct MessageRecorder(SortedMap<(usize, usize), (Messages, Histogram)>);
 
 /// The messages of a workload in a queue, in one replication.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]

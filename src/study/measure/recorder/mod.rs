@@ -44,8 +44,8 @@ use clock::{Duration, Instant};
 use cluster::{Counters, World};
 use marks::{CallMarks, ServiceMarks, Starts};
 use model::Model;
+use sorted::SortedMap;
 use stats::Histogram;
-use std::collections::BTreeMap;
 use steps::StepRecorder;
 
 /// Hears how far a replication has come, and can stop it.
@@ -104,7 +104,7 @@ pub struct Recorder<'a> {
     queues: Box<[QueueRecorder]>,
     queue_workloads: MessageRecorder,
     /// By service with batching.
-    batches: BTreeMap<usize, Batches>,
+    batches: SortedMap<usize, Batches>,
     /// By store.
     stores: Vec<StoreReads>,
     /// In the order in which the world numbers deployments and pushes.
@@ -250,7 +250,7 @@ impl<'a> Recorder<'a> {
             discovery: Vec::new(),
             queues: Box::default(),
             queue_workloads: MessageRecorder::default(),
-            batches: BTreeMap::new(),
+            batches: SortedMap::new(),
             stores: Vec::new(),
             deployments: Vec::new(),
             faults: FaultLog::default(),

@@ -24,8 +24,8 @@ use crate::key::MetricKey;
 use crate::metrics::{Basis, Metric, Metrics, Timed};
 use record::replication::{ReplicationResult, summary};
 use record::{Estimate, MetricRecord, Withheld};
+use sorted::SortedMap;
 use stats::{Interval, Summary, student_t_quantile};
-use std::collections::BTreeMap;
 
 /// The error at each end of a 95 % interval.
 pub const ERROR: f64 = 0.025;
@@ -40,7 +40,7 @@ pub struct Sample<'a> {
     /// The values of the metric at a position.
     values: Box<dyn Fn(usize) -> Summary + 'a>,
     /// The position of the mean of each distribution.
-    means: BTreeMap<Timed, usize>,
+    means: SortedMap<Timed, usize>,
 }
 
 /// How a metric varies between parts: replications, or the sections of the only one.

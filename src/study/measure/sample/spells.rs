@@ -4,7 +4,7 @@ use crate::figures::kind;
 use crate::observed::{Observed, per};
 use crate::reach::Reach;
 use model::{Model, ServiceId, Source};
-use std::collections::BTreeSet;
+use sorted::SortedSet;
 
 /// Slots are near their limit if it is within so many standard deviations of their mean use, as a Poisson count.
 const NEAR: f64 = 5.0;
@@ -25,7 +25,7 @@ pub(super) fn spell(model: &Model, observed: &Observed, workload: usize) -> f64 
         if mean > (SLOWER * own).max(longest) && own > 0.0 {
             let both = [workload, other].map(|id| Reach::of_workload(model, id));
             let is_shared = |id: &ServiceId| both.iter().all(|reach| reach.has_service(*id));
-            let shared = BTreeSet::from_iter((0..model.services.len()).filter(is_shared));
+            let shared = SortedSet::from_iter((0..model.services.len()).filter(is_shared));
             if !shared.is_empty() && is_near_a_limit(model, observed, workload, &shared) {
                 longest = mean;
             }
@@ -39,7 +39,7 @@ fn is_near_a_limit(
     model: &Model,
     observed: &Observed,
     workload: usize,
-    services: &BTreeSet<ServiceId>,
+    services: &SortedSet<ServiceId>,
 ) -> bool {
     let is_near = |used: f64, count: f64| used * (1.0 + NEAR / count.sqrt()) >= 1.0;
     // Each workload has a bulkhead of its own, whatever policy it shares.

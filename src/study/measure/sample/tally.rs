@@ -11,9 +11,8 @@ use crate::within_run::is_steady;
 use clock::Duration;
 use model::{Model, WhenFull};
 use policy::config::LayerConfig;
-use sorted::Order;
+use sorted::{Order, SortedMap, SortedSet};
 use stats::{Histogram, Interval, Transient};
-use std::collections::{BTreeMap, BTreeSet};
 use std::mem::take;
 
 /// The counts and distributions of all replications, and what has to be known of their model.
@@ -29,7 +28,7 @@ pub struct Tally {
     measured: u128,
     /// By metric: the cases of which a share was counted.
     trials: Vec<u64>,
-    times: BTreeMap<Timed, Histogram>,
+    times: SortedMap<Timed, Histogram>,
     recurring: Vec<Recurring>,
     crash_steps: Vec<CrashSteps>,
     /// By replication, then workload. Sorted, so that the order in which threads finish does not matter.
@@ -58,7 +57,7 @@ pub struct Tally {
     unsent: Vec<u64>,
     pub(super) heavy_tails: HeavyTails,
     /// The positions of the metrics that have an interval within the only replication.
-    pub(crate) within_run: BTreeSet<usize>,
+    pub(crate) within_run: SortedSet<usize>,
     /// By metric: its spread within the only replication. Empty without sections.
     pub(crate) sections: Vec<Option<Spread>>,
 }
@@ -74,7 +73,7 @@ impl Tally {
             replications: 0,
             measured: 0,
             trials: Vec::new(),
-            times: BTreeMap::new(),
+            times: SortedMap::new(),
             recurring: Recurring::all(model),
             crash_steps: CrashSteps::all(model),
             phases: Vec::new(),
@@ -93,7 +92,7 @@ impl Tally {
             issued: vec![0; model.workloads.len()],
             unsent: vec![0; model.workloads.len()],
             heavy_tails: HeavyTails::of(model),
-            within_run: BTreeSet::new(),
+            within_run: SortedSet::new(),
             sections: Vec::new(),
         }
     }
@@ -183,7 +182,7 @@ impl Tally {
             *mine += theirs;
         }
         self.sections.clear();
-        self.within_run.clear();
+        self.within_run = SortedSet::new();
         self.add_transients(&other.transients);
         self.timeline.merge(&other.timeline);
         self.phases.extend(other.phases);

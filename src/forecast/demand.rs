@@ -4,11 +4,12 @@ use super::calendar::{self, Date, YearHints};
 use super::grid::Cell;
 use super::layout::{Column, Layout};
 use super::{Demand, EXAMPLE, Month, Wanted};
-use crate::error::quoted;
-use crate::words::{is_in, is_placeholder, sums_up, words};
-use crate::{Decimal, Error, Unit, split};
 use itertools::{Itertools, izip};
+use sorted::Order;
 use std::collections::BTreeMap;
+use table::error::quoted;
+use table::words::{is_in, is_placeholder, sums_up, words};
+use table::{Decimal, Error, Unit, split};
 
 /// A row whose label has one of these words sums up others, or stands for no month of the plan.
 const NO_MONTHS: &str = "max min peak fy h year actual actuals baseline today current";
@@ -228,7 +229,7 @@ fn in_order(mut months: Vec<Month>, column: &Column<'_>) -> Result<Vec<Month>, E
         let turns = (a.month < b.month) != (b.month < c.month);
         turns.then_some(c.line)
     });
-    months.sort_by(|a, b| a.month.cmp(&b.month).then(b.load.total_cmp(&a.load)));
+    months.order_by(|a, b| a.month.cmp(&b.month).then(b.load.total_cmp(&a.load)));
     months.dedup_by_key(|it| it.month);
     let [first, .., last] = months[..] else {
         let why = format!(

@@ -11,11 +11,11 @@ mod tests;
 #[cfg(feature = "workbooks")]
 mod workbook;
 
-use crate::error::quoted;
-use crate::{Error, Unit, decode};
 use grid::Grid;
 use itertools::Itertools;
 use layout::{Column, Layout};
+use table::error::quoted;
+use table::{Error, Unit, decode};
 
 /// A forecast has a few lines, but its workbook may have further sheets.
 pub const MAX_BYTES: u64 = 5_000_000;

@@ -1,12 +1,12 @@
 //! The months of a forecast, as people write them. A month is a number here, which counts from January of the year 0.
 
 use super::grid::Cell;
-use crate::Error;
-use crate::date::YEARS;
-use crate::words::is_in;
 use chrono::{Datelike, NaiveDate, Weekday};
 use itertools::Itertools;
 use pure_rust_locales as locales;
+use table::Error;
+use table::date::YEARS;
+use table::words::is_in;
 
 /// The names of the months in each language that is read. Polish and Russian have a second form, for a month without a day.
 const MONTH_NAMES: [&[&str]; 16] = [

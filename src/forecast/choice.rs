@@ -2,10 +2,10 @@
 
 use super::layout::Column;
 use super::{EXAMPLE, Wanted};
-use crate::error::quoted;
-use crate::words::{TOTALS, is_in, words};
-use crate::{Error, Unit};
 use itertools::Itertools;
+use table::error::quoted;
+use table::words::{TOTALS, is_in, words};
+use table::{Error, Unit};
 
 const PEAK: &str = "peak max spitze spitzenlast pointe pic pico picco piek topp пик 峰值 ピーク";
 const FORECAST: &str =

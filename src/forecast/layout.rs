@@ -3,8 +3,9 @@
 use super::EXAMPLE;
 use super::calendar::{self, Date};
 use super::grid::{Cell, Grid};
-use crate::{Error, Unit};
 use itertools::Itertools;
+use sorted::Ordered;
+use table::{Error, Unit};
 
 /// A column beside the months, or a row if they run along one.
 pub(super) struct Column<'a> {
@@ -56,7 +57,7 @@ impl<'a> Layout<'a> {
     pub(super) fn of(grid: &'a Grid) -> Result<Self, Error> {
         let columns = (0..grid.columns.len()).map(|at| Self::new(grid, false, at));
         let rows = (0..grid.rows.len()).map(|at| Self::new(grid, true, at));
-        let count = |it: &Self| it.dates.iter().flatten().sorted().dedup().count();
+        let count = |it: &Self| it.dates.iter().flatten().ordered().dedup().count();
         let best = columns
             .chain(rows)
             .min_by_key(|it| std::cmp::Reverse(count(it)));

@@ -3,13 +3,13 @@
 use super::grid::{Cell, Grid};
 use super::layout::Layout;
 use super::{Forecast, Wanted, of_grid};
-use crate::error::quoted;
-use crate::words::is_in;
-use crate::{Decimal, Error};
 use calamine::{DataRef, Reader, Sheet, SheetType, SheetVisible, Xlsx, XlsxError};
 use itertools::{Itertools, iproduct};
 use std::collections::BTreeMap;
 use std::io::Cursor;
+use table::error::quoted;
+use table::words::is_in;
+use table::{Decimal, Error};
 
 /// A sheet with such a heading may be a forecast, also if its months cannot be read.
 const OF_MONTHS: &str = "month months date period quarter monat mois mes";

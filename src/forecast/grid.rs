@@ -1,11 +1,12 @@
 //! The cells of a forecast, from a CSV file or a sheet.
 
-use crate::error::quoted;
-use crate::rows::{Row, Rows, separator_of};
-use crate::words::is_formula_error;
-use crate::{Decimal, Error, Unit, split};
 use itertools::Itertools;
+use sorted::Ordered;
 use std::collections::BTreeMap;
+use table::error::quoted;
+use table::rows::{Row, Rows, separator_of};
+use table::words::is_formula_error;
+use table::{Decimal, Error, Unit, split};
 
 #[derive(Clone, Default, Debug)]
 pub(super) struct Cell {
@@ -69,7 +70,7 @@ impl Grid {
             .take(Self::MAX_CELLS + 1);
         let mut texts = BTreeMap::from_iter(filled.map(|it| ((it.line, it.column), it.text)));
         let lines = Vec::from_iter(texts.keys().map(|it| it.0).dedup());
-        let numbers = Vec::from_iter(texts.keys().map(|it| it.1).sorted().dedup());
+        let numbers = Vec::from_iter(texts.keys().map(|it| it.1).ordered().dedup());
         if lines.len() * numbers.len() > Self::MAX_CELLS {
             let error = Error::new(format!(
                 "a forecast may have at most {} cells",
