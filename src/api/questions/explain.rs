@@ -219,10 +219,12 @@ impl ExplainRequest {
             confirm_triggers(&input.template, &loaded, &sets, run.record(), progress)?
         } else {
             let name = input.file.display().to_string();
-            let mut plan = CurePlan::default();
-            plan.has_border = self.verbose;
-            plan.given = given;
-            plan.as_assumed = self.as_assumed;
+            let plan = CurePlan {
+                has_border: self.verbose,
+                given,
+                as_assumed: self.as_assumed,
+                ..CurePlan::default()
+            };
             let file = ModelFile::new(&name, &loaded, &sets);
             let (diagnosis, (mut cures, mut search)) = diagnose_and_cure(
                 &input.template,

@@ -5,7 +5,8 @@
 //! difference is the cost of the additional requests, without the start and end of the process. `loop` is the
 //! simulation alone, `run` a whole run with all measurements. The figures depend on the compiler, its profile and
 //! the kind of processor: those in `instructions.txt` are for the Rust release that the workspace requires, the
-//! profile `release`, and x86-64. `instructions-test.txt` has those of `--workspace --profile test`, which CI has built anyway.
+//! profile `release`, and x86-64. `instructions-test.txt` has those of `--workspace --profile test`, which CI has built anyway;
+//! `-- --test-build` selects it.
 //!
 //! Fails if a figure differs by more than 2 % from the table. `-- --write` writes the table. Without valgrind,
 //! it prints a message and does nothing.
@@ -33,12 +34,6 @@ const MODELS: [(&str, [&str; 2]); 10] = [
     ("imported_shop", ["10m", "30m"]),
     ("shared_nodes", ["10s", "30s"]),
 ];
-
-const TABLE: &str = if cfg!(debug_assertions) {
-    "benches/instructions-test.txt"
-} else {
-    "benches/instructions.txt"
-};
 
 const TOLERANCE: f64 = 0.02;
 
@@ -71,7 +66,13 @@ fn main() -> ExitCode {
 }
 
 fn table() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join(TABLE)
+    let is_test_build = std::env::args().any(|arg| arg == "--test-build");
+    let name = if is_test_build {
+        "benches/instructions-test.txt"
+    } else {
+        "benches/instructions.txt"
+    };
+    Path::new(env!("CARGO_MANIFEST_DIR")).join(name)
 }
 
 /// The new table, and whether any of its figures has changed.

@@ -5,22 +5,22 @@ use stormglass_import::{LoadStep, LoadSteps, Options, Outcome, Pace, Source};
 
 /// 5, 15 and 30 requests a second at equal intervals, for 12 s each. Products were asked for with `?token=s3cret`.
 const K6_OPEN: [&[u8]; 2] = [
-    include_bytes!("../../../load_tests/tests/data/k6-open.json.gz"),
-    include_bytes!("../../../load_tests/tests/data/k6-open.csv.gz"),
+    include_bytes!("../../data/load_tests/k6-open.json.gz"),
+    include_bytes!("../../data/load_tests/k6-open.csv.gz"),
 ];
 /// The summaries of that test.
 const K6_SUMMARIES: [&[u8]; 2] = [
-    include_bytes!("../../../load_tests/tests/data/k6-export.json.gz"),
-    include_bytes!("../../../load_tests/tests/data/k6-handled.json.gz"),
+    include_bytes!("../../data/load_tests/k6-export.json.gz"),
+    include_bytes!("../../data/load_tests/k6-handled.json.gz"),
 ];
 /// 2 and 8 users who sleep for 200 ms.
-const K6_CLOSED: &[u8] = include_bytes!("../../../load_tests/tests/data/k6-closed.json.gz");
+const K6_CLOSED: &[u8] = include_bytes!("../../data/load_tests/k6-closed.json.gz");
 /// 3, 9 and 18 users who wait for 100 to 500 ms: with `--csv-full-history`, and without.
 const LOCUST: [&[u8]; 2] = [
-    include_bytes!("../../../load_tests/tests/data/locust-full.csv.gz"),
-    include_bytes!("../../../load_tests/tests/data/locust-plain.csv.gz"),
+    include_bytes!("../../data/load_tests/locust-full.csv.gz"),
+    include_bytes!("../../data/load_tests/locust-plain.csv.gz"),
 ];
-const LOCUST_STATS: &[u8] = include_bytes!("../../../load_tests/tests/data/locust_stats.csv");
+const LOCUST_STATS: &[u8] = include_bytes!("../../data/load_tests/locust_stats.csv");
 
 /// The steps in these files, and why they give no model.
 fn read(files: &[&[u8]]) -> (LoadSteps, String) {

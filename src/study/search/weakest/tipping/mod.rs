@@ -90,7 +90,7 @@ pub(super) fn search(
         match found {
             Screened::Unmeasured => tipping.unmeasured.push(triggers[number].name.clone()),
             Screened::Harmless => {}
-            Screened::Harmful(suspect) => suspects.push(suspect),
+            Screened::Harmful(suspect) => suspects.push(*suspect),
         }
     }
     suspects.order_by(|a, b| b.excess_s.total_cmp(&a.excess_s));

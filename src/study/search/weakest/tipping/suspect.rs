@@ -21,7 +21,7 @@ pub(super) enum Screened<'t> {
     /// The model is not valid with it, or its run explodes.
     Unmeasured,
     Harmless,
-    Harmful(Suspect<'t>),
+    Harmful(Box<Suspect<'t>>),
 }
 
 pub(super) struct Suspect<'t> {
@@ -81,7 +81,7 @@ pub(super) fn screen<'t>(
             .iter()
             .any(|(own, damage, _)| *own == size && damage.has(effect))
     };
-    Ok(Screened::Harmful(Suspect {
+    Ok(Screened::Harmful(Box::new(Suspect {
         case: Case::of(trigger, size),
         damage,
         effect,
@@ -96,7 +96,7 @@ pub(super) fn screen<'t>(
             .copied()
             .find(|smaller| *smaller < size && !has_effect(*smaller))
             .unwrap_or(*trigger.sizes.start()),
-    }))
+    })))
 }
 
 impl Suspect<'_> {

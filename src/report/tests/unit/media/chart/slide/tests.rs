@@ -78,7 +78,6 @@ fn a_line_with_markers_leaves_the_dashes_to_the_slo() {
 
 /// So every test that draws a chart notices a place that is not a number.
 #[test]
-#[cfg(debug_assertions)]
 fn nothing_is_drawn_at_nan() {
     let fails = |draw: fn(&Sheet<'_>)| {
         std::panic::catch_unwind(|| draw(&Sheet::on(&mut Canvas::default()))).is_err()
