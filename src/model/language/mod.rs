@@ -39,10 +39,10 @@ mod variables;
 mod workloads;
 
 // All sections together.
-mod assumptions;
+pub(crate) mod assumptions;
 mod histories;
 mod revisions;
-mod root;
+pub mod root;
 pub(crate) mod schema;
 
 // Files: a model, its scenarios, a model that is read many times, an experiment.

@@ -86,7 +86,7 @@ pub(crate) fn reader<'a>(files: &'a dyn Files, registry: &'a Registry) -> Reader
     Reader::new(files, registry, belongs)
 }
 
-fn belongs(word: &str) -> Option<String> {
+pub fn belongs(word: &str) -> Option<String> {
     static PLACES: LazyLock<synonyms::Places> = LazyLock::new(|| {
         let mut defs = Defs::default();
         Root::schema(&mut defs);
@@ -315,25 +315,4 @@ fn service_names(root: &Root) -> Option<Vec<ServiceNames>> {
         }
     });
     Some(names.collect())
-}
-
-#[test]
-fn keys_in_the_wrong_map_are_sent_to_the_right_one() {
-    let expect = |word: &str, help: &str| assert_eq!(belongs(word).as_deref(), Some(help));
-    expect("partitions", "`partitions` belongs in `queues.NAME`");
-    expect(
-        "maxSurge",
-        "`max_surge` belongs in `deployments.strategy.rolling`",
-    );
-    expect("network", "`network` belongs at the top of the model");
-    expect(
-        "slow",
-        "`slow` belongs in `faults`, in `deployments.change` or in `services.NAME.warm_up`",
-    );
-    expect("cache", "`cache` belongs in `services.NAME.endpoints.NAME`");
-    expect(
-        "slow_start",
-        "`slow_start` belongs in `services.NAME.balancer`",
-    );
-    assert_eq!(belongs("colour"), None);
 }

@@ -5,7 +5,7 @@ use crate::syntax::tree::Node;
 use std::fmt;
 
 /// The keys of an assumption.
-pub(crate) const KEYS: [&str; 4] = ["assumed", "between", "or", "see"];
+pub const KEYS: [&str; 4] = ["assumed", "between", "or", "see"];
 
 /// A value that a model does not know. Values are YAML.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -4,7 +4,7 @@
 //! [`quantity`] and an [`assumption`] are forms that any value may have. A [`problem`] has a place and may
 //! [`suggest`] a word; [`sources`] turns problems into a [`report`]. [`edit`] writes changes back into the text.
 
-pub(crate) mod assumption;
+pub mod assumption;
 pub(crate) mod edit;
 pub(crate) mod files;
 pub mod problem;

@@ -67,35 +67,3 @@ pub fn chain(before: u64, next: u64) -> u64 {
         (hash ^ u64::from(*byte)).wrapping_mul(0x0000_0100_0000_01b3)
     })
 }
-
-#[test]
-fn a_maximum_is_that_of_all_runs() {
-    let model = crate::testing::model(
-        "run: {duration: 10s, replications: 3}
-services:
-  db: {instances: 3, replication: {protocol: raft}, endpoints: {put: [compute: 1ms]}}
-  mail: {endpoints: {send: [compute: 8ms]}}
-  web: {endpoints: {get: [publish: jobs]}}
-queues: {jobs: {consumer: mail.send}}
-workloads: {users: {target: web.get, arrivals: {poisson: {rate: 100/s}}}}
-faults: [{at: 5s, crash: {leader: db}}]",
-    );
-    let record = crate::run(&model, &Default::default(), &Default::default()).unwrap();
-    for (entry, key, metric) in [
-        (
-            &record.groups["db"],
-            "leaderless_ms.max",
-            "groups.db.leaderless.max",
-        ),
-        (&record.queues["jobs"], "depth.max", "queues.jobs.depth.max"),
-    ] {
-        // No run's maximum equals that of another, so the highest is above their mean.
-        assert!(entry.maximum(key) > record.metrics[metric].mean, "{key}");
-        assert_eq!(of_maximum(&record, entry, key), "");
-    }
-    // A stored result may have only the mean.
-    let mean = record.queues["jobs"].estimate("depth.max");
-    let stored = Entry::from_iter([("depth.max", Value::Estimate(mean))]);
-    assert_eq!(stored.maximum("depth.max"), mean.mean);
-    assert_ne!(of_maximum(&record, &stored, "depth.max"), "");
-}

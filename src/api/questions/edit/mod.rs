@@ -7,7 +7,7 @@ pub mod layout;
 mod policy;
 mod rate_limit;
 mod references;
-mod time;
+pub mod time;
 
 pub use entries::Entry;
 pub(super) use model::Document;

@@ -8,7 +8,7 @@ use model::{Document, Model, Step, Target, WrittenValue, parse_duration};
 ///
 /// Parallel branches are summed, and every cache lookup counts as a miss. An `if` takes the branch with which the run
 /// begins, `per` counts once, and fallbacks, pauses and the opening of connections do not count.
-pub(crate) fn own_time(model: &Model, endpoint: Target) -> Duration {
+pub fn own_time(model: &Model, endpoint: Target) -> Duration {
     rounded(mean_ns(model, model.steps(endpoint)), 3)
 }
 
@@ -84,18 +84,4 @@ pub(super) fn with_own_time(
     };
     let times = find(&document, path, &is_time);
     times.iter().filter(is_own).try_fold(document, stretched)
-}
-
-#[test]
-fn an_if_counts_the_branch_with_which_the_run_begins() {
-    for (start, milliseconds) in [(0, 3), (9, 101)] {
-        let text = format!(
-            "variables: {{v: {{start: {start}}}}}
-services: {{s: {{endpoints: {{e: [wait: 1ms, {{if: v, above: 5, then: [wait: 100ms], else: [wait: 2ms]}}]}}}}}}
-workloads: {{w: {{target: s.e, batch: {{size: 1}}}}}}"
-        );
-        let model = model::read(&text, "model.yaml", &(), &[]).unwrap().model;
-        let time = own_time(&model, model.workloads[0].target);
-        assert_eq!(time, Duration::from_millis(milliseconds));
-    }
 }

@@ -8,6 +8,7 @@ pub(crate) mod measured {
 pub(crate) mod questions {
     pub(crate) mod edit {
         pub(crate) mod layout;
+        pub(crate) mod time;
     }
     pub(crate) mod fit {
         pub(crate) mod table;

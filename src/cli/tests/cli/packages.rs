@@ -134,6 +134,24 @@ fn packages_are_whole_and_find_each_other() {
     }
 }
 
+/// Cargo would neither compile nor run a test in the sources of a library with `test = false`.
+#[test]
+fn no_test_is_where_it_never_runs() {
+    for source in files(&root().join("src").canonicalize().unwrap()) {
+        if source.extension().is_none_or(|ending| ending != "rs") {
+            continue;
+        }
+        let mut folders = source.ancestors();
+        let package = folders.find(|it| it.join("Cargo.toml").is_file()).unwrap();
+        let manifest = fs::read_to_string(package.join("Cargo.toml")).unwrap();
+        let is_untested = manifest.contains("path = \"lib.rs\"\ntest = false");
+        if is_untested && !source.starts_with(package.join("tests")) {
+            let text = fs::read_to_string(&source).unwrap();
+            assert!(!text.contains("#[test]"), "{}", source.display());
+        }
+    }
+}
+
 #[test]
 fn a_clone_is_whole() {
     if !root().join(".git").exists() {

@@ -221,8 +221,3 @@ fn between(
     }
     Some(Alternatives::Between(flow_yaml(low), flow_yaml(high)))
 }
-
-#[test]
-fn paths_know_all_keys_of_an_assumption() {
-    assert_eq!(AssumedShape::RECORD.keys(), crate::syntax::assumption::KEYS);
-}

@@ -1,6 +1,7 @@
 //! Tests of single modules, each at the path of the module that it tests.
 
 pub(crate) mod language {
+    pub(crate) mod assumptions;
     pub(crate) mod experiment {
         pub(crate) mod axis;
     }
@@ -8,6 +9,7 @@ pub(crate) mod language {
         pub(crate) mod bytes;
         pub(crate) mod tests;
     }
+    pub(crate) mod root;
     pub(crate) mod synonyms;
     pub(crate) mod template;
 }

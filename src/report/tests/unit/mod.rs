@@ -14,11 +14,13 @@ pub(crate) mod media {
         pub(crate) mod plot {
             pub(crate) mod axis;
             pub(crate) mod color;
+            pub(crate) mod pattern;
             pub(crate) mod tests;
             pub(crate) mod value_format;
         }
         pub(crate) mod round;
         pub(crate) mod slide {
+            pub(crate) mod intervals;
             pub(crate) mod labels;
             pub(crate) mod panels;
             pub(crate) mod points;

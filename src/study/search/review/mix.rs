@@ -145,7 +145,7 @@ pub(super) fn setups<'a>(
 ///
 /// This is Gram-Schmidt orthogonalization. It takes the mix with the largest remainder next, so that the weights stay small
 /// and do not multiply the noise of a measurement.
-fn weighted_sums<'m>(mixes: impl Iterator<Item = &'m Vec<f64>>) -> (Vec<usize>, Vec<Vec<f64>>) {
+pub fn weighted_sums<'m>(mixes: impl Iterator<Item = &'m Vec<f64>>) -> (Vec<usize>, Vec<Vec<f64>>) {
     let mut remainders = Vec::from_iter(mixes.cloned());
     let (mut chosen, mut weights) = (Vec::new(), vec![Vec::<f64>::new(); remainders.len()]);
     while let Some(next) =
@@ -164,11 +164,11 @@ fn weighted_sums<'m>(mixes: impl Iterator<Item = &'m Vec<f64>>) -> (Vec<usize>, 
     (chosen, weights)
 }
 
-fn dot(a: &[f64], b: &[f64]) -> f64 {
+pub fn dot(a: &[f64], b: &[f64]) -> f64 {
     a.iter().zip(b).map(|(a, b)| a * b).sum()
 }
 
-fn subtract(from: &mut [f64], weight: f64, other: &[f64]) {
+pub fn subtract(from: &mut [f64], weight: f64, other: &[f64]) {
     (from.iter_mut().zip(other)).for_each(|(own, other)| *own -= weight * other);
 }
 
@@ -205,24 +205,4 @@ pub(super) fn merged<'s>(all: impl Iterator<Item = (bool, &'s Set)>) -> Vec<Set>
         }
     }
     latest(kept.into_iter().map(|(_, set)| set))
-}
-
-#[test]
-fn mixes_between_two_others_need_no_runs() {
-    let mixes = [
-        [1.0, 1.0, 1.0],
-        [1.2, 0.8, 1.0],
-        [1.8, 0.2, 1.0],
-        [0.5, 0.5, 2.0],
-    ]
-    .map(Vec::from);
-    assert_eq!(weighted_sums(mixes[..3].iter()).0, [2, 0]);
-    let (chosen, weights) = weighted_sums(mixes.iter());
-    assert_eq!(chosen.len(), 3);
-    for (mut rest, weights) in mixes.clone().into_iter().zip(weights) {
-        for (weight, at) in weights.into_iter().zip(&chosen) {
-            subtract(&mut rest, weight, &mixes[*at]);
-        }
-        assert!(dot(&rest, &rest) < 1e-20, "{rest:?}");
-    }
 }

@@ -20,10 +20,10 @@ const FINALISTS: usize = 3;
 
 /// A change, as a review merges it with others.
 #[derive(Clone, Debug)]
-pub(super) struct Proposal {
+pub struct Proposal {
     pub(super) change: Change,
     /// Those of the change, of which none lies within another.
-    pub(super) sets: Vec<Set>,
+    pub sets: Vec<Set>,
     /// Only the best proposal of each kind is recommended.
     pub(super) kind: Kind,
 }

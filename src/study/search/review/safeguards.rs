@@ -14,7 +14,7 @@ use model::{
     endpoint_kind, timeline, written_calls,
 };
 
-const ROLLBACK: &str = "{mode: automatic, detect: {error_rate: 10%, over: 10s}}";
+pub const ROLLBACK: &str = "{mode: automatic, detect: {error_rate: 10%, over: 10s}}";
 
 /// Health checks, second instances, standbys, timeouts, ejection and a better balancer for these services. Each has its most
 /// modest amount, so that a timeout does not fire without a fault.
@@ -59,7 +59,7 @@ pub(super) fn pre_stop(
 
 /// An automatic rollback for the deployments of these services. A model states one with a deployment, so those that
 /// have none get one that changes nothing.
-pub(super) fn rollback(own: &Loaded, services: &[&str]) -> Option<Proposal> {
+pub fn rollback(own: &Loaded, services: &[&str]) -> Option<Proposal> {
     let stated =
         Vec::from_iter((0..).map_while(|at| own.sources.value(&format!("{DEPLOYMENTS}.{at}"))));
     let (mut names, mut added, mut sets) = (Vec::new(), Vec::new(), Vec::new());
@@ -141,19 +141,4 @@ fn is_needed(model: &Model, call: &CallSite, others: &[CallSite]) -> bool {
     let writes = |step: &Step| matches!(step, Hold { .. } | Write { .. } | Transaction { .. });
     others.iter().all(|other| other.caller != call.caller)
         || Step::any(model.steps(endpoint), &writes)
-}
-
-#[test]
-fn a_rollback_goes_to_the_deployment_of_its_service() {
-    let text = "
-services:
-  web: {instances: 2, endpoints: {get: [compute: 5ms, call: mail.get]}}
-  mail: {instances: 2, endpoints: {get: [compute: 5ms]}}
-workloads: {users: {target: web.get, arrivals: {poisson: {rate: 20/s}}}}
-deployments:
-  - {service: web, at: 30s, change: {errors: 50%}}
-  - {service: mail, at: 10s, change: {slow: 1.1}}";
-    let loaded = model::read(text, "model.yaml", &(), &[]).unwrap();
-    let sets = rollback(&loaded, &["web"]).unwrap().sets;
-    assert_eq!(sets, [Set::new("deployments.0.rollback", ROLLBACK)]);
 }

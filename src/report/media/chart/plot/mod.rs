@@ -10,7 +10,7 @@ use study::record::Estimate;
 pub mod axis;
 pub mod color;
 pub mod measure;
-mod pattern;
+pub mod pattern;
 pub mod value_format;
 
 pub use axis::Axis;

@@ -13,12 +13,12 @@ impl Pattern {
     }
 
     /// The first markers are hollow, so that all are seen where lines coincide.
-    pub(crate) fn is_filled(self) -> bool {
+    pub fn is_filled(self) -> bool {
         self.0 >= 4
     }
 
     /// The corners of the marker at a point: a circle, a square, a triangle or a diamond, of about the same area.
-    pub(crate) fn marker(self, (x, y): (f64, f64), radius: f64) -> Vec<(f64, f64)> {
+    pub fn marker(self, (x, y): (f64, f64), radius: f64) -> Vec<(f64, f64)> {
         let shapes = [(16, 1.0, 0.0), (4, 1.25, 0.5), (3, 1.4, 0.0), (4, 1.3, 0.0)];
         let (corners, scale, turn) = shapes[(self.0 + self.0 / 4) % 4];
         let corner = |index: u8| {
@@ -26,16 +26,5 @@ impl Pattern {
             (x + scale * radius * sin, y - scale * radius * cos)
         };
         (0..corners).map(corner).collect()
-    }
-}
-
-#[test]
-fn no_two_of_eight_lines_have_the_same_marker() {
-    let look = |index| {
-        let pattern = Pattern(index);
-        (pattern.marker((0.0, 0.0), 1.0), pattern.is_filled())
-    };
-    for index in 0..8 {
-        assert!((0..index).all(|earlier| look(earlier) != look(index)));
     }
 }

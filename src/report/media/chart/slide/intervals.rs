@@ -205,7 +205,7 @@ fn table_column(sheet: &Sheet<'_>, column: &Column, rows: usize, place: Area, gr
 }
 
 /// The middle of a value that is twice `half` wide: as near to its mark as the edges and the line of the SLO allow.
-fn beside(mark: f64, half: f64, (left, right): (f64, f64), slo: Option<f64>) -> f64 {
+pub fn beside(mark: f64, half: f64, (left, right): (f64, f64), slo: Option<f64>) -> f64 {
     let (least, most, clear) = (left + half, right - half, half + SLO_CLEARANCE);
     let above = mark.min(most).max(least);
     let crossed = slo.filter(|line| (line - above).abs() < clear);
@@ -275,19 +275,4 @@ fn left_out(count: usize, what: &str) -> String {
         0 => String::new(),
         _ => format!("{count} more {what} in the tables"),
     }
-}
-
-#[test]
-fn a_value_steps_aside_from_the_line_of_the_slo() {
-    let middle = |mark, slo| beside(mark, 30.0, (0.0, 300.0), Some(slo));
-    assert_eq!(
-        [
-            middle(50.0, 150.0),
-            middle(145.0, 150.0),
-            middle(155.0, 150.0)
-        ],
-        [50.0, 115.0, 185.0]
-    );
-    // Its own side has no room.
-    assert_eq!(middle(290.0, 280.0), 245.0);
 }

@@ -5,7 +5,7 @@ mod bands;
 pub mod column;
 pub mod curves;
 pub mod frame;
-mod intervals;
+pub mod intervals;
 pub mod labels;
 mod map;
 mod names;

@@ -15,7 +15,7 @@ mod instances;
 mod kafka;
 mod keys;
 mod order;
-mod owner;
+pub mod owner;
 mod queues;
 mod relations;
 mod settings;

@@ -37,11 +37,11 @@ pub(super) struct Calls {
     pub(super) bare: Vec<String>,
 }
 
-pub(super) struct Owner {
+pub struct Owner {
     pub(super) part: Part,
-    pub(super) path: String,
+    pub path: String,
     pub(super) subject: String,
-    pub(super) places: Vec<String>,
+    pub places: Vec<String>,
     /// What makes the calls, or chooses among the instances of the service.
     pub(super) software: Option<&'static Software>,
     /// Whether it is a proxy, its handler, or the calls that proxies make.
@@ -49,7 +49,7 @@ pub(super) struct Owner {
 }
 
 impl Owner {
-    pub(super) fn all(loaded: &Loaded) -> Vec<Self> {
+    pub fn all(loaded: &Loaded) -> Vec<Self> {
         let (model, mut all) = (&loaded.model, Vec::new());
         let name_of = |service: ServiceId| model.services[service].name.clone();
         let calls = call_sites(model)
@@ -264,15 +264,4 @@ pub(in crate::cure) fn values_within<'v>(value: &'v Value, path: &str) -> Vec<(S
         all.extend(values_within(inner, &format!("{path}.{index}")));
     }
     all
-}
-
-#[test]
-fn a_deployment_is_owned_at_its_position_in_the_file() {
-    let text = "
-services: {web: {endpoints: {get: []}}, mail: {endpoints: {get: []}}}
-workloads: {users: {target: web.get, batch: {size: 1}}}
-deployments: [{service: web, at: 30s}, {service: mail, at: 10s}]";
-    let owners = Owner::all(&model::read(text, "model.yaml", &(), &[]).unwrap());
-    let owner = owners.iter().find(|owner| owner.path == "deployments.0");
-    assert_eq!(owner.unwrap().places, ["web"]);
 }

@@ -70,6 +70,7 @@ pub(crate) mod search {
         pub(crate) mod amount;
         pub(crate) mod changes;
         pub(crate) mod ladder;
+        pub(crate) mod owner;
         pub(crate) mod price;
         pub(crate) mod screen;
     }
@@ -78,6 +79,9 @@ pub(crate) mod search {
     pub(crate) mod points;
     pub(crate) mod review {
         pub(crate) mod growth;
+        pub(crate) mod mix;
+        pub(crate) mod month;
+        pub(crate) mod safeguards;
     }
     pub(crate) mod shell;
     pub(crate) mod stability {
@@ -129,6 +133,7 @@ pub(crate) mod trials {
     pub(crate) mod stopping;
     pub(crate) mod stress {
         pub(crate) mod harder;
+        pub(crate) mod tests;
     }
     pub(crate) mod threshold;
     pub(crate) mod trace {
