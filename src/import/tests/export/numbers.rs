@@ -172,8 +172,8 @@ fn doubts(model: &str) -> Option<usize> {
     Some(model.split_once("\ndoubts:\n")?.1.lines().count())
 }
 
-/// Each seed stands for one of so many equal parts of the numbers.
-const PARTS: u64 = 4;
+/// Each seed tries an equal share of the numbers. One share keeps the default run short, and CI tries them all.
+const SEEDS_FOR_ALL_NUMBERS: u64 = 4;
 
 /// The model of a file with one other number is exported into the file as it was. Without `STORMGLASS_RANDOM_SEEDS`, only
 /// the first part of the numbers is tried.
@@ -181,7 +181,11 @@ const PARTS: u64 = 4;
 fn any_number_that_a_model_takes_from_a_sample_finds_its_way_back() {
     const RECORD: &str = "\n# For `stormglass export`";
     let number = regex_lite::Regex::new(r#"[ ="']([0-9]+)(\.[0-9]+)?(s|ms|m)?\b[^.]"#).unwrap();
-    let parts = BTreeSet::from_iter(crate::common::seeds(1).iter().map(|seed| seed % PARTS));
+    let parts = BTreeSet::from_iter(
+        crate::common::seeds(1)
+            .iter()
+            .map(|seed| seed % SEEDS_FOR_ALL_NUMBERS),
+    );
     let (mut written, mut listed) = (0, Vec::new());
     for name in "kubernetes.yaml istio.yaml haproxy.cfg compose.yaml application.yml envoy.yaml grpc.json nginx.conf \
                  application.properties appsettings.json"
@@ -191,7 +195,7 @@ fn any_number_that_a_model_takes_from_a_sample_finds_its_way_back() {
         let (model, _) = crate::common::imported(&[(name, &text)]);
         let record = &model[model.find(RECORD).unwrap()..];
         for (at, found) in (0..).zip(number.captures_iter(&text)) {
-            if !parts.contains(&(at % PARTS)) {
+            if !parts.contains(&(at % SEEDS_FOR_ALL_NUMBERS)) {
                 continue;
             }
             let whole = found.get(1).unwrap();

@@ -95,9 +95,10 @@ fn jobs_that_leave_early_leave_nothing_behind() {
 /// In an overload whose callers give up, nearly every job leaves early.
 #[test]
 fn removing_a_job_seldom_looks_at_the_others() {
-    const JOBS: u32 = 1 << 12;
+    // So many that a sweep for each removal is far above the logarithmic bound.
+    const CONCURRENT_JOBS: u32 = 1 << 12;
     let mut sharing = ProcessorSharing::new(1.0);
-    let jobs = Vec::from_iter((0..JOBS).map(|task| (task, add(&mut sharing, 0, task))));
+    let jobs = Vec::from_iter((0..CONCURRENT_JOBS).map(|task| (task, add(&mut sharing, 0, task))));
     let mut sweeps = 0;
     for (task, job) in jobs.into_iter().rev() {
         let before = sharing.ends.len();
@@ -105,6 +106,6 @@ fn removing_a_job_seldom_looks_at_the_others() {
         sweeps += u32::from(sharing.ends.len() != before);
     }
     // A sweep at least halves the heap, so the sweeps together visit each job at most twice.
-    assert!(sweeps <= JOBS.ilog2() + 1, "{sweeps}");
+    assert!(sweeps <= CONCURRENT_JOBS.ilog2() + 1, "{sweeps}");
     assert!(sharing.ends.is_empty());
 }
