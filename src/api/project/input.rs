@@ -8,10 +8,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, OnceLock};
-use study::assumptions::untried_ranges;
-use study::assumptions::{Assumed, Ranges};
+use study::assumptions::{Assumed, Ranges, untried_ranges};
 use study::sweep::Source;
-use study::sweep::source_of;
+#[cfg(feature = "files")]
+use study::sweep::{plain_path, source_of};
 
 /// Each with the path of its file, as the model has it.
 type UsedColumns = BTreeSet<(String, UsedColumn)>;
@@ -210,7 +210,7 @@ impl Project {
     pub(crate) fn source(&self, file: &Path) -> Source {
         #[cfg(feature = "files")]
         if self.is_on_disk(file) {
-            return source_of(&study::sweep::plain_path(file));
+            return source_of(&plain_path(file));
         }
         let name = normalized(file).display().to_string();
         Source::new(&name, &self.bytes(file).unwrap_or_default())
