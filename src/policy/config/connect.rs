@@ -7,8 +7,8 @@ use clock::Duration;
 const ISTIO_CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 /// The default of a cluster's `connect_timeout` in Envoy 1.28 to 1.39.
 const ENVOY_CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
-/// HAProxy's `timeout connect` has no default, so the kernel gives up: after the six `tcp_syn_retries` of Linux 6.1.
-const KERNEL_CONNECT_TIMEOUT: Duration = Duration::from_secs(127);
+/// HAProxy's `timeout connect` has no default, so the kernel gives up: after the `tcp_syn_retries` of Linux 6.5 and later.
+const KERNEL_CONNECT_TIMEOUT: Duration = Duration::from_secs(131);
 
 impl PolicyConfig {
     /// How long the proxy of this policy tries to open a connection; `None` without one. A pipeline knows no connections,

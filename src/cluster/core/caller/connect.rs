@@ -12,8 +12,9 @@ use clock::Duration;
 use policy::Unavailability;
 use std::collections::BTreeMap;
 
-/// The time until a SYN is sent again, which then doubles: `TCP_TIMEOUT_INIT` of Linux 6.1.
-const INITIAL_SYN_TIMEOUT: Duration = Duration::from_secs(1);
+/// The seconds after which a SYN is sent again. Since Linux 6.5, the pause only begins to double after the four
+/// `tcp_syn_linear_timeouts` (`ip-sysctl.rst`).
+const SYN_RESENDS_S: [u64; 10] = [1, 2, 3, 4, 5, 7, 11, 19, 35, 67];
 
 /// The connections of all callers with a connect timeout.
 #[derive(Debug, Default)]
@@ -122,10 +123,9 @@ impl Core {
             return;
         };
         let task = &self.tasks[root];
-        let mut wait = INITIAL_SYN_TIMEOUT;
-        while task.sent + wait <= self.now {
-            wait = wait.saturating_mul(2).saturating_add(INITIAL_SYN_TIMEOUT);
-        }
+        let mut resends = SYN_RESENDS_S.into_iter().map(Duration::from_secs);
+        let next = resends.find(|wait| task.sent + *wait > self.now);
+        let wait = next.unwrap_or(handshake.timeout);
         let due = (task.sent + wait.min(handshake.timeout)).max(self.now);
         let caller = self.peers[self.channels[self.calls[task.call].channel].peers].address;
         self.set_timer(due, caller, Timer::Connect(handshake.attempt));
