@@ -35,7 +35,8 @@ impl EurekaClient {
 }
 
 impl ServiceDiscovery {
-    /// The periodic requests of a client. Each client shuffles the servers (`ResolverUtils`), so it begins with any of them.
+    /// The periodic requests of a client. Each client shuffles the servers again and again (`ResolverUtils`), so it uses any of
+    /// them, and any is at the head of its list.
     pub(super) fn eureka_task(
         &self,
         core: &Core,
@@ -56,7 +57,8 @@ impl ServiceDiscovery {
         };
         let servers = self.hosts[hosts.0 as usize..][..hosts.1 as usize].iter();
         let running = servers.filter(|it| !it.is_absent(core)).count() as u32;
-        Subscriber::supervised(config, Keyed::new(key).below(running))
+        let mut bits = Keyed::new(key);
+        Subscriber::supervised(config, bits.below(running), bits.below(running))
             .expect("a model's intervals are above 0")
     }
 
@@ -78,7 +80,9 @@ impl ServiceDiscovery {
         let first_number = self.first_number(self.lease_clients[client_id as usize].instance);
         let (client, mut actions) = (self.eureka_client(client_id), Vec::new());
         client.is_registered = is_registered;
-        client.task.restart(first_number);
+        if !is_registered {
+            client.task.restart(first_number);
+        }
         client.task.start(core.now, first, &mut actions);
         self.apply_heartbeat_actions(core, client_id, actions);
     }
@@ -282,10 +286,11 @@ impl ServiceDiscovery {
         }
     }
 
-    /// A server that has restarted registers the instances that a peer has.
+    /// A server that has restarted registers the instances that a peer has. It does so only if it is a client itself, and
+    /// so expects no phantom (`EurekaServerAutoConfiguration` of Spring Cloud Netflix 4.3.0).
     pub(super) fn copy_from_peer(&mut self, core: &Core, number: u32) {
         let host = &self.hosts[number as usize];
-        let (Address::Instance(own), Some(_)) = (host.address, host.spring) else {
+        let (Address::Instance(own), Some((_, 0))) = (host.address, host.spring) else {
             return;
         };
         let is_peer = |other: &&RegistryHost| {

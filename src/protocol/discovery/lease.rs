@@ -104,7 +104,10 @@ pub struct Subscriber {
 /// Postpones the next fetch when one has outlasted the refresh interval.
 #[derive(Clone, Copy, Debug)]
 struct Supervisor {
+    /// The head of its shuffled list of registries.
     first_registry: u32,
+    /// Whether the preferred registry has answered since it was chosen.
+    has_session: bool,
     delay: Duration,
     is_backing_off: bool,
 }
@@ -125,20 +128,25 @@ impl Subscriber {
         Ok(subscriber)
     }
 
-    /// Creates one that follows `TimedSupervisorTask` of Eureka 2.0.4, and starts with the given registry. A fetch that
-    /// outlasts the refresh interval goes on until its timeout. Meanwhile, the same registry is asked again after
-    /// pauses that double.
+    /// Creates one that follows `TimedSupervisorTask` and `RetryableEurekaHttpClient` of Eureka 2.0.4, and has been
+    /// using a registry. A fetch that outlasts the refresh interval goes on until its timeout. Meanwhile, the same registry is
+    /// asked again after pauses that double. If the one in use fails, it goes through all from the `first`, which may be the same.
     ///
     /// # Errors
     /// If a duration or the number of registries is zero.
-    pub fn supervised(config: SubscriberConfig, first_registry: u32) -> Result<Self, ConfigError> {
+    pub fn supervised(
+        config: SubscriberConfig,
+        in_use: u32,
+        first: u32,
+    ) -> Result<Self, ConfigError> {
         let mut subscriber = Self::checked(config, 0)?;
+        subscriber.preferred = in_use % config.registries;
         subscriber.supervisor = Some(Supervisor {
-            first_registry: first_registry % config.registries,
+            first_registry: first % config.registries,
+            has_session: true,
             delay: config.refresh,
             is_backing_off: false,
         });
-        subscriber.restart(0);
         Ok(subscriber)
     }
 
@@ -162,6 +170,7 @@ impl Subscriber {
         (self.number, self.waits_from) = (first_number, None);
         if let Some(supervisor) = &mut self.supervisor {
             self.preferred = supervisor.first_registry;
+            supervisor.has_session = false;
             (supervisor.delay, supervisor.is_backing_off) = (self.config.refresh, false);
         }
     }
@@ -206,7 +215,11 @@ impl Subscriber {
     /// A registry has answered the fetch with this number. Returns whether to use its list: late answers are ignored.
     #[must_use]
     pub fn on_list(&mut self, number: u64) -> bool {
-        self.stop_waiting(number)
+        let is_awaited = self.stop_waiting(number);
+        if let Some(supervisor) = &mut self.supervisor {
+            supervisor.has_session |= is_awaited;
+        }
+        is_awaited
     }
 
     /// A registry has refused, or not answered in time. Asks the next one, unless all have been asked.
@@ -214,8 +227,14 @@ impl Subscriber {
         if !self.stop_waiting(number) {
             return;
         }
-        self.preferred = (self.preferred + 1) % self.config.registries;
-        self.failed += 1;
+        if let Some(supervisor) = &mut self.supervisor
+            && core::mem::take(&mut supervisor.has_session)
+        {
+            self.preferred = supervisor.first_registry;
+        } else {
+            self.preferred = (self.preferred + 1) % self.config.registries;
+            self.failed += 1;
+        }
         if self.failed < self.config.registries {
             self.fetch(now, out);
         }

@@ -79,16 +79,16 @@ const EUREKA: &str = "{preset: eureka, registry: r, lease_renewal_interval: 1s, 
 
 #[test]
 fn a_server_of_eureka_passes_renewals_on_to_its_peer() {
-    // No instance reaches one of the servers. After 3 minutes, all have turned to the other one.
+    // No instance reaches one of the servers. After twice 3 minutes, all have turned to the other one.
     for server in ["r-1", "r-2"] {
         let log = called(
-            "300s",
+            "480s",
             EUREKA,
             &format!("{{at: 10s, loss: {{from: s, to: {server}, ratio: 100%}}}}"),
         );
         let changes = log.left_out("s");
         assert_eq!(changes.iter().map(|it| it.1).sum::<i64>(), 0, "{changes:?}");
-        assert!(changes.iter().all(|it| it.0 < 205_000.0), "{changes:?}");
+        assert!(changes.iter().all(|it| it.0 < 385_000.0), "{changes:?}");
     }
 }
 
@@ -98,7 +98,7 @@ fn a_client_of_eureka_waits_three_minutes_for_an_unresponsive_server() {
         let mut times = ["r-1", "r-2"].map(|server| {
             let faults = format!("{{at: 10s, crash: {{instance: {server}, mode: {mode}}}}}, {{at: 20s, stop: {{service: s}}}}");
             let slow_expiry = EUREKA.replace("duration: 2s", "duration: 10s");
-            dropped(&called("300s", &slow_expiry, &faults))[0]
+            dropped(&called("400s", &slow_expiry, &faults))[0]
         });
         times.sort_by(f64::total_cmp);
         times
@@ -112,7 +112,27 @@ fn a_client_of_eureka_waits_three_minutes_for_an_unresponsive_server() {
     // The users ask one of the two servers, for the last time within 1 s of its crash. A lease lasts at most 20 s.
     let [of_other, of_own] = times("blackhole");
     assert!(of_other <= 32.0, "{of_other}");
-    assert!((190.0..=191.0).contains(&of_own), "{of_own}");
+    // They wait once more if that server also heads their list.
+    let waits = [190.0..=191.0, 370.0..=371.0];
+    assert!(waits.iter().any(|it| it.contains(&of_own)), "{of_own}");
+}
+
+/// A server copies the list of its peer only with `register-with-eureka`. The next heartbeats come up to 30 s later.
+#[test]
+fn a_restarted_server_that_does_not_register_serves_an_empty_list() {
+    let failed = |discovery_of_registry: &str| {
+        let metric = super::log::measure(&format!(
+            "run: {{duration: 3m, replications: 40}}
+services:
+  r: {{instances: 2, {discovery_of_registry} endpoints: {{e: []}}}}
+  s: {{instances: 2, discovery: {{preset: eureka, registry: r}}, endpoints: {{e: []}}}}
+workloads: {{w: {{target: s.e, arrivals: {{deterministic: {{rate: 1/s}}}}}}}}
+faults: [{{at: 1m, for: 10s, crash: {{instance: r-1}}}}]"
+        ));
+        1.0 - metric("w.availability")[1]
+    };
+    assert!(failed("") > 0.0);
+    assert_eq!(failed("discovery: {preset: eureka, registry: r},"), 0.0);
 }
 
 /// Nacos 2 closes a connection that has been silent for 20 s (`KEEP_ALIVE_TIME`), and the balancer's cache lasts 35 s.

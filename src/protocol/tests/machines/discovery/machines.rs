@@ -283,3 +283,26 @@ fn a_subscriber_asks_the_others_once_each_and_stays_with_the_one_that_answers() 
         assert_eq!(asked(&mut out), next);
     }
 }
+
+/// Over a stub transport, eureka-client 2.0.4 tried a dead server twice whenever that headed its list.
+#[test]
+fn a_client_of_eureka_goes_back_to_the_head_of_its_list() {
+    let config = SubscriberConfig {
+        refresh: s(30),
+        timeout: s(180),
+        registries: 2,
+    };
+    for (head, expected) in [(0, [0, 0, 1]), (1, [0, 1, 0])] {
+        let mut subscriber = Subscriber::supervised(config, 0, head).unwrap();
+        let mut out = Vec::new();
+        subscriber.on_timer(at(0), SubscriberTimer::Refresh, &mut out);
+        for number in 1..=3 {
+            subscriber.on_failed(at(number), number, &mut out);
+        }
+        let asked = out.iter().filter_map(|action| match action {
+            SubscriberAction::Fetch { registry, .. } => Some(*registry),
+            SubscriberAction::SetTimer(..) => None,
+        });
+        assert!(asked.eq(expected), "{out:?}");
+    }
+}
