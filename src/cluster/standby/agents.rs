@@ -13,6 +13,10 @@ const ALERT_INFO_PERIOD: Duration = Duration::from_secs(1);
 /// How long a standby waits for the status of another member before it takes the lease (`ha.py` of Patroni 4.1.6).
 const STATUS_TIMEOUT: Duration = Duration::from_secs(2);
 
+/// The shortest and the longest of four times from SIGCONT until Patroni 4.1.6 had stopped its PostgreSQL 15.
+const MIN_DEMOTION: Duration = Duration::from_millis(210);
+const MAX_DEMOTION: Duration = Duration::from_millis(1030);
+
 /// The time until a primary has lost its role, and from then until clients can write to the new one. A primary that
 /// `is_silent` neither answers nor refuses connections.
 pub(super) fn failover_times(
@@ -76,18 +80,16 @@ pub(super) fn reconfiguration(
     stream: &mut Stream,
 ) -> Duration {
     match agent {
-        // Its loop goes on where it stood still. It then sees the new leader, or fails to renew its lease (`ha.py`).
-        FailoverAgent::Patroni {
-            loop_wait,
-            retry_timeout,
-            ..
-        } => {
+        // The pause has outlasted the lease, and so the wait of its loop, which therefore runs at once
+        // (`schedule_next_run`). It then sees the new leader, or fails to renew its lease (`ha.py`).
+        FailoverAgent::Patroni { retry_timeout, .. } => {
             let retries = if has_quorum {
                 Duration::ZERO
             } else {
                 retry_timeout
             };
-            part_of(loop_wait, stream).saturating_add(retries)
+            let spread = part_of(MAX_DEMOTION.saturating_sub(MIN_DEMOTION), stream);
+            retries.saturating_add(MIN_DEMOTION).saturating_add(spread)
         }
         // Sentinels reconnect and ask for its role. They act only on an answer that comes more than 8 s after the
         // first, which is the next one.

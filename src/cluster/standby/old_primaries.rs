@@ -1,5 +1,5 @@
 //! Primaries that were replaced, do not know of that, and take writes. Redis does so until a Sentinel reconfigures it. A
-//! server of Patroni does after a pause, until its agent next checks the lease; by default there is no watchdog.
+//! server of Patroni does after a pause, until its agent has checked the lease and stopped it; by default there is no watchdog.
 
 use super::events::Timer;
 use super::voters::Voters;

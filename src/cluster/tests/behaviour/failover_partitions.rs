@@ -85,13 +85,15 @@ fn a_paused_primary_of_patroni_takes_writes_until_its_agent_has_run() {
         );
         db.count("split_brain.writes") as f64
     };
-    // The 800 writes that have waited for it, and 20 a second until the next check.
-    assert_within(split("1s", ""), 800.0, 820.0);
+    // The 800 writes that have waited for it, and 20 a second for the 0.21 to 1.03 s that were measured, whatever its loop.
+    for loop_wait in ["1s", "10s"] {
+        assert_within(split(loop_wait, ""), 804.0, 821.0);
+    }
     // Without etcd, that check takes another 10 s.
     assert_within(
         split("1s", &format!(", {{at: 44s, {FROM_VOTERS}}}")),
-        1000.0,
-        1020.0,
+        1004.0,
+        1021.0,
     );
     // A server that restarts is a standby.
     assert_eq!(
