@@ -47,6 +47,8 @@ pub(crate) enum Timer {
     StartupTimeout(startup::Attempt),
     /// Of the core itself: an attempt tries again to connect, or gives up.
     Connect(OpenAttempt),
+    /// Of the core itself: this pool may lack a connection.
+    Refill(u32),
     /// Of the core itself: deadlines of requests may have passed. It is set once more to come last in its instant.
     Deadline {
         is_last: bool,
@@ -65,4 +67,6 @@ pub(crate) enum Job {
     Startup(startup::Attempt),
     /// Of the core itself: an entry of a cache is refreshed.
     Refresh(CacheKey),
+    /// Of the core itself: this pool opens a connection.
+    Refill(u32),
 }

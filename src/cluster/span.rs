@@ -248,7 +248,7 @@ pub enum JobTrigger {
     Probe,
     /// An instance runs its start-up steps.
     Startup,
-    /// An entry of a cache is refreshed in the background, or a `periodic` job runs.
+    /// An entry of a cache is refreshed, a pool opens a connection, or a `periodic` job runs.
     Refresh,
 }
 

@@ -248,12 +248,14 @@ impl World {
                     }
                     Job::Message(job) => self.queues.job_ended(core, job, outcome),
                     Job::Refresh(entry) => core.refreshed(entry),
+                    Job::Refill(pool) => core.connection_opened(pool, outcome.is_success()),
                 }
             }
             Notice::JobLost(job) => match core.take_job(job).0 {
                 Job::Transaction(job) => self.transactions.job_ended(core, job, Unavailable),
                 Job::Message(job) => self.queues.job_cut_short(core, job),
                 Job::Refresh(entry) => core.refreshed(entry),
+                Job::Refill(pool) => core.connection_opened(pool, false),
                 _ => {}
             },
             Notice::ConfigPushed => {
@@ -363,6 +365,7 @@ impl World {
             Timer::WarmUp(timer) => self.warm_ups.timer(core, timer),
             Timer::WorkerGrowth(timer) => self.growing_workers.timer(core, timer),
             Timer::Connect(attempt) => core.connect_due(attempt),
+            Timer::Refill(pool) => core.refill_pool(pool),
             Timer::Deadline { is_last } => core.deadlines_due(is_last),
             Timer::Startup(attempt) => self.startups.attempt(core, attempt),
             Timer::StartupTimeout(attempt) => {

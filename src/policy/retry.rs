@@ -225,7 +225,11 @@ impl RetryLayer {
         if !granted && !self.config.pause_when_exhausted {
             return self.end(now, outcome, frame);
         }
-        let delay = self.delay(answer, pushback, &mut call, env);
+        let delay = if self.is_last_and_moves(&call) {
+            Duration::ZERO
+        } else {
+            self.delay(answer, pushback, &mut call, env)
+        };
         if !delay.is_zero() {
             self.budget_of(&mut call, RetryBudget::pause);
             if granted {
@@ -247,6 +251,12 @@ impl RetryLayer {
         } else {
             Ascend::Wait
         }
+    }
+
+    /// Whether a call has come to its last attempt, and that leaves the instance of the others.
+    #[inline]
+    fn is_last_and_moves(&self, call: &CallMut<'_>) -> bool {
+        self.config.moves_last_attempt && call.runs() + 1 >= self.runs
     }
 
     /// The time until the next run; updates the state for the run after it.
@@ -304,7 +314,7 @@ impl RetryLayer {
         out: &mut impl Sink,
     ) -> bool {
         self.budget_of(call, RetryBudget::resume);
-        if self.config.same_instance {
+        if self.config.same_instance && !self.is_last_and_moves(call) {
             self.leave_instance(call, out);
         } else if self.config.repicks > 0 {
             self.change_target(root, call, env);
@@ -426,7 +436,7 @@ impl RetryLayer {
         if call.stop_waiting().is_some() {
             out.push(Action::CancelTimer(id));
         }
-        if self.config.same_instance {
+        if self.config.same_instance && !self.is_last_and_moves(&call) {
             self.leave_instance(&mut call, out);
         }
         if let Some(finagle) = &mut self.finagle

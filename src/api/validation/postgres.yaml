@@ -1,13 +1,15 @@
-# PostgreSQL 15: each transaction updates one of ten rows, and works for 200 ms before it commits. An instance stands
-# for a row, whose lock is its pool. lock_timeout is 2 s.
+# PostgreSQL 15: each transaction updates one of ten rows, and works for 200 ms before it commits. lock_timeout is 2 s.
 name: postgres
 run: {duration: 60s, warmup: 5s, seed: 1, replications: 40}
 services:
-  row:
-    instances: 10
+  app:
     workers: 100
     threading: async
-    pools: {lock: {size: 1, max_wait: 2s, order: race}}
-    endpoints: {update: [{hold: lock, steps: [{wait: {lognormal: {mean: 200ms, cv: 0.7}}}]}]}
+    endpoints:
+      update: [{transaction: {preset: postgres, participants: [db.update], keys: {count: 10}, lock_timeout: 2s}}]
+  db:
+    workers: 100
+    threading: async
+    endpoints: {update: [{wait: {lognormal: {mean: 200ms, cv: 0.7}}}]}
 workloads:
-  clients: {target: row.update, arrivals: {poisson: {rate: 20/s}}}
+  clients: {target: app.update, arrivals: {poisson: {rate: 20/s}}}

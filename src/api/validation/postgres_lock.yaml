@@ -3,13 +3,18 @@
 name: postgres_lock
 run: {duration: 60s, seed: 1, replications: 40}
 services:
-  row:
+  app:
     workers: 100
     threading: async
-    pools: {lock: {size: 1, max_wait: 2s, order: race}}
     endpoints:
-      update: [{hold: lock, steps: [{wait: {lognormal: {mean: 50ms, cv: 0.7}}}]}]
-      migrate: [{hold: lock, steps: [{wait: 10s}]}]
+      update: [{transaction: {preset: postgres, participants: [db.update], keys: {count: 1}, lock_timeout: 2s}}]
+      migrate: [{transaction: {preset: postgres, participants: [db.migrate], keys: {count: 1}, lock_timeout: 2s}}]
+  db:
+    workers: 100
+    threading: async
+    endpoints:
+      update: [{wait: {lognormal: {mean: 50ms, cv: 0.7}}}]
+      migrate: [{wait: 10s}]
 workloads:
-  clients: {target: row.update, arrivals: {poisson: {rate: 10/s}}}
-  migration: {target: row.migrate, batch: {size: 1, at: 20s}}
+  clients: {target: app.update, arrivals: {poisson: {rate: 10/s}}}
+  migration: {target: app.migrate, batch: {size: 1, at: 20s}}

@@ -299,7 +299,7 @@ impl Core {
             pushes: Pushes::new(model, instances.len()),
             revisions: Revisions::new(model, instances.len()),
             down: instances.iter().filter(|i| !i.is_up()).count() as u32,
-            pools: Pools::new(model, &instances, seed, replication),
+            pools: Pools::new(model, &program, &instances, seed, replication),
             nodes: Nodes::new(model, placed, &instances),
             held: Held::new(model, &instances),
             variables: Variables::new(model),
@@ -362,6 +362,7 @@ impl Core {
         self.start_nodes();
         self.schedule_faults();
         start_protocols(self);
+        self.start_refills();
         self.start_workloads(model);
     }
 

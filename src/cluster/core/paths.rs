@@ -373,6 +373,7 @@ fn picks_among_all(balancing: &model::Balancing) -> bool {
         primaries: _,
         priority,
         slow_start,
+        warm_up: _,
         max_per_instance,
         shard_size,
         outlier_ejection,

@@ -203,7 +203,7 @@ impl Transactions {
                 let transaction = &mut self.ongoing[txn];
                 if let Some(statements) = &mut transaction.xa {
                     statements.sent(part, site);
-                } else if kind == JobKind::Work && !transaction.is_two_phase() {
+                } else if kind == JobKind::Work {
                     transaction.parts[part as usize].step.sent.push(task);
                 }
             }

@@ -347,7 +347,7 @@ impl Transactions {
             return;
         };
         let (plan, has_committed) = (self.plan(txn), transaction.has_committed());
-        // The work of a step may be on its way although its caller has given it up.
+        // The work of a participant may be on its way although its caller has given it up.
         if !has_committed && (transaction.parts.iter()).any(|it| it.step.expects_work(core, plan)) {
             let again = core.now + plan.retry;
             self.set_timer(core, again, (txn, NOWHERE), TimerKind::LateWork);

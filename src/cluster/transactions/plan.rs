@@ -64,6 +64,11 @@ pub(crate) struct Participation {
 }
 
 impl Participation {
+    /// Whether its work is undone after it has certainly failed in this way.
+    pub(super) fn undoes(&self, failure: policy::Outcome) -> bool {
+        self.endpoints.undo_on.contains(failure)
+    }
+
     /// `None` if a message is enough.
     pub(super) fn target(&self, kind: JobKind) -> Option<Target> {
         match kind {

@@ -83,7 +83,11 @@ impl Step {
 
     /// Whether an attempt is on its way that it would serve.
     pub(super) fn expects_work(&self, core: &Core, plan: &Plan) -> bool {
-        !self.refuses_work(plan) && self.sent.iter().any(|task| core.is_arriving(*task))
+        // A site of two-phase commit takes part from the arrival on.
+        let is_due = |task: &TaskRef| {
+            core.is_under_way(*task) || !plan.is_pinned() && core.has_arrived(*task)
+        };
+        !self.refuses_work(plan) && self.sent.iter().any(is_due)
     }
 }
 
@@ -191,7 +195,8 @@ impl Transactions {
         self.abort_work(core, claim);
     }
 
-    /// The call for the work of a step has ended. A step that has failed is compensated too, if it may have been done.
+    /// The call for the work of a step has ended. A step that has failed is compensated too, if it may have been done
+    /// or its `undo_on` says so.
     pub(super) fn step_ended(
         &mut self,
         core: &mut Core,
@@ -210,7 +215,8 @@ impl Transactions {
         } else {
             tcc::reply(claim, is_done)
         };
-        let input = if !is_done && is_uncertain && !part.step.sent.is_empty() {
+        let is_undone = is_uncertain || self.participation(claim).undoes(outcome);
+        let input = if !is_done && is_undone && !part.step.sent.is_empty() {
             Input::Abort
         } else {
             Input::Message(Site(number), reply)

@@ -186,9 +186,12 @@ pub(crate) fn resolve(
     let mut pushes = Vec::with_capacity(planned.len());
     for push in planned {
         let (mut back_to, mut fault) = (None, None);
+        let at = Instant::ZERO + push.at;
+        let mut until = Instant::NEVER;
         match push.change {
             Change::Set(set) => changes.push(set),
-            Change::Bad(set, by, _) => {
+            Change::Bad(set, by, lasts) => {
+                until = lasts.map_or(until, |lasts| at + lasts);
                 changes.push(set);
                 fault = Some(by);
             }
@@ -214,7 +217,8 @@ pub(crate) fn resolve(
             goes_back: back_to.is_some(),
         });
         pushes.push(Push {
-            at: Instant::ZERO + push.at,
+            at,
+            until,
             config: back_to.unwrap_or(changes.len() as u32),
             label,
             fault,
@@ -274,27 +278,12 @@ fn check_number(to: &Spanned<u32>, pushed: usize, cx: &mut Reader<'_>) {
     }
 }
 
-/// No two pushes may come at the same time, and none while a bad one is active: its end reverts
-/// everything since.
+/// No two pushes may come at the same time.
 fn check_times(planned: &[PlannedPush], cx: &mut Reader<'_>) {
     for pair in planned.windows(2) {
         if pair[0].at == pair[1].at {
             cx.problem(pair[1].span, "two config changes happen at the same time")
                 .help("combine them into one, or move one to a later time");
-        }
-    }
-    for (index, push) in planned.iter().enumerate() {
-        let Change::Bad(_, _, lasts) = push.change else {
-            continue;
-        };
-        let end = lasts.map_or(Duration::MAX, |lasts| push.at.saturating_add(lasts));
-        for later in &planned[index + 1..] {
-            if later.at > push.at && later.at <= end {
-                let message = "this config change happens while a bad configuration is active";
-                cx.problem(later.span, message)
-                    .help("the end of that fault would revert it too: move it before or after the fault")
-                    .note(push.span, "the bad configuration is here");
-            }
         }
     }
 }

@@ -297,6 +297,9 @@ fn service_names(root: &Root) -> Option<Vec<ServiceNames>> {
             name: name.value.clone(),
             known: service.and_then(known),
             external: is(|service| service.external.value),
+            cpu_share: service
+                .and_then(|service| service.cpu_share.as_ref())
+                .map_or(1.0, |share| share.0),
             replicated: is(|service| service.replication.is_some()),
             standby: is(|service| {
                 service

@@ -27,7 +27,7 @@ record! {
         default replications: Count<1, 1_000_000> = "1",
         /// Scales all workloads: by a factor, `3x`, or to a rate of all of them together, `300/s`.
         optional load: LoadLevel,
-        /// Multiplies the time of every `compute` step, as a slower or faster processor does.
+        /// Multiplies the CPU time of `compute` steps, as a slower or faster processor does. It does not affect `external` services.
         default work: PositiveNumber = "1",
     }
 }

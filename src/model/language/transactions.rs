@@ -11,6 +11,7 @@ use crate::types::{
     TransactionProtocol,
 };
 use clock::Duration;
+use policy::OutcomeSet;
 
 const DEFAULT_TIMEOUT: Duration = Duration::from_secs(1);
 
@@ -140,6 +141,9 @@ record! {
         /// The endpoint that undoes the work after an abort, in `saga` and `tcc`. When absent, a message undoes only
         /// the participant's own writes. The other protocols ignore it.
         optional undo: String,
+        /// The failures of the work after which `undo` runs, too. It always does if the outcome is unknown.
+        #[role(Design)]
+        optional undo_on: List<OutcomeSet, 1>,
         /// The endpoint that confirms the work, in `tcc`; confirming takes no work when absent. The other
         /// protocols ignore it.
         optional confirm: String,
@@ -313,6 +317,10 @@ fn check_protocol(
 }
 
 fn participant(part: ParticipantKey, names: &Names, cx: &mut Reader<'_>) -> Option<Participant> {
+    let undo_on = match &part {
+        ParticipantKey::Short(_) => None,
+        ParticipantKey::Map(part) => part.undo_on.plain(),
+    };
     let (word, undo, confirm, keys, policy) = match part {
         ParticipantKey::Short(work) => (work, None, None, None, None),
         ParticipantKey::Map(part) => (part.work, part.undo, part.confirm, part.keys, part.policy),
@@ -341,6 +349,7 @@ fn participant(part: ParticipantKey, names: &Names, cx: &mut Reader<'_>) -> Opti
     Some(Participant {
         work: work?,
         undo: undo?,
+        undo_on: undo_on.unwrap_or(OutcomeSet::NONE),
         confirm: confirm?,
         keys: keys.map(|keys| keys.resolve()),
         policy,

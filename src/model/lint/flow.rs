@@ -318,7 +318,12 @@ fn channels(graph: &Graph<'_>, answers: &Answers) -> Vec<Channel> {
             for &site in &sites {
                 let mut record =
                     |layer: usize, inside: Answer, runs| seen[layer].push((runs, inside.typical));
-                through(graph, layers, answers.attempt[site], &mut record);
+                through(
+                    graph,
+                    &graph.sites[site],
+                    answers.attempt[site],
+                    &mut record,
+                );
             }
             Channel {
                 passed: 1.0,

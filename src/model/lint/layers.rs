@@ -91,12 +91,7 @@ fn max_runs(attempts: u32, budget: Option<&RetryBudget>) -> f64 {
 
 /// `instances` are those of the callee.
 pub(super) fn retry_runs(retry: &RetryConfig, instances: u32) -> f64 {
-    let most = if retry.once_per_instance {
-        instances
-    } else {
-        u32::MAX
-    };
-    max_runs(retry.attempts.min(most), retry.budget.as_ref())
+    max_runs(retry.attempts_at(instances), retry.budget.as_ref())
 }
 
 pub(super) fn hedge_runs(hedge: &HedgeConfig) -> f64 {

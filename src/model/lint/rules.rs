@@ -124,6 +124,9 @@ rules! {
     PARTICIPANT_AT_ZERO:
         "A participant of `two_phase_commit` scales to zero, and the transaction cannot start an instance",
         "set `autoscale.min` to at least 1, or use `saga`, `tcc` or `xa`";
+    EXTERNAL_PARTICIPANT:
+        "A participant of `two_phase_commit` or `xa` is `external`, although a third party can rarely prepare a transaction",
+        "use `saga`, with an `undo` such as a refund, or `tcc` if it offers reservations";
     RECOVERY_OUTSIDE_XA:
         "A transaction has a `recovery` job, but its protocol is not `xa`",
         "remove `recovery`, or use `protocol: xa`";

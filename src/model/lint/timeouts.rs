@@ -351,19 +351,19 @@ fn call_duration(graph: &Graph<'_>, site: &CallSite, below: Option<f64>) -> Call
         {
             (time, retries) = (Some(hedged_for(hedge, each)), None);
         } else if let Some(retry) = retry(layer)
-            && retry.attempts > 1
+            && let attempts @ 2.. = retry.attempts_at(graph.instances_called(site))
             && retry.retry_on.contains(Outcome::Timeout)
         {
-            let pauses = pauses(retry);
-            time = Some(f64::from(retry.attempts) * each + pauses);
-            retries = Some((retry.attempts, each, pauses));
+            let pauses = pauses(retry, attempts);
+            time = Some(f64::from(attempts) * each + pauses);
+            retries = Some((attempts, each, pauses));
         }
     }
     CallDuration { time, retries }
 }
 
-/// The sum of all back-offs of a call, at their longest.
-pub(super) fn pauses(retry: &RetryConfig) -> f64 {
+/// The sum of the back-offs between so many attempts, at their longest.
+pub(super) fn pauses(retry: &RetryConfig, attempts: u32) -> f64 {
     let (initial, max) = match retry.backoff {
         Backoff::Constant(delay) => (ns(delay), f64::INFINITY),
         Backoff::Linear { initial, max, .. } | Backoff::Exponential { initial, max, .. } => {
@@ -372,7 +372,8 @@ pub(super) fn pauses(retry: &RetryConfig) -> f64 {
     };
     let mut sum = 0.0;
     let mut growing = 1.0;
-    for n in 0..retry.attempts - 1 {
+    let retries = attempts - 1;
+    for n in 0..retries.saturating_sub(retry.moves_last_attempt.into()) {
         let delay = match retry.backoff {
             Backoff::Constant(_) => initial,
             Backoff::Linear { increment, .. } => initial + f64::from(n) * ns(increment),

@@ -76,6 +76,12 @@ fn check_participant(
         );
         out.warn(&rules::PARTICIPANT_AT_ZERO, &site.path, message, None);
     }
+    if protocol.is_two_phase() && model.is_external(site.target.service) {
+        let message = format!(
+            "`{name}` is a third party, which can rarely prepare a transaction and hold its locks until you decide"
+        );
+        out.warn(&rules::EXTERNAL_PARTICIPANT, &site.path, message, None);
+    }
     let reason = if is_own {
         "the handler's own instance does this work"
     } else if is_parallel {

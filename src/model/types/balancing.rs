@@ -24,6 +24,8 @@ pub struct Balancing {
     pub primaries: Option<u32>,
     /// How long they send fewer requests to an instance of which they have just learned; `None`: not at all.
     pub slow_start: Option<Duration>,
+    /// How the weight of such an instance rises.
+    pub warm_up: WarmUpCurve,
     /// The maximum number of requests that a caller has at one instance before it passes over that instance; `None`: no
     /// limit.
     pub max_per_instance: Option<u32>,
@@ -37,6 +39,26 @@ pub struct Balancing {
     pub preset: Option<BalancerPreset>,
     /// The weights of `least_requests`, repeated when there are more instances; empty without.
     pub weights: Vec<u32>,
+}
+
+/// How the weight of a new instance rises during its `slow_start`.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum WarmUpCurve {
+    /// Linearly, but not below Envoy's `min_weight_percent` of 10.
+    #[default]
+    Envoy,
+    /// In whole numbers from 1 to 100 (`calculateWarmupWeight` of Dubbo 3.3).
+    Dubbo,
+}
+
+impl WarmUpCurve {
+    /// The share of the full weight after this share of the time.
+    pub fn weight(self, elapsed: f64) -> f64 {
+        match self {
+            Self::Envoy => elapsed.clamp(0.1, 1.0),
+            Self::Dubbo => (elapsed * 100.0).floor().clamp(1.0, 100.0) / 100.0,
+        }
+    }
 }
 
 /// The software that keeps the list of usable instances in each caller.

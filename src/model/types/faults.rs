@@ -176,7 +176,7 @@ pub enum FaultKind {
         /// Added after the multiplication.
         add: Duration,
     },
-    /// Requests fail with this probability after they were served.
+    /// Requests fail with this probability.
     Errors {
         /// Where.
         place: Place,
@@ -186,6 +186,8 @@ pub enum FaultKind {
         ratio: f64,
         /// What their callers get.
         outcome: Outcome,
+        /// Whether they fail as they arrive, and not after they were served.
+        is_before_work: bool,
     },
     /// Messages take longer in the given direction; without `from` or `to`, from or to anywhere.
     Latency {

@@ -40,6 +40,8 @@ pub enum Propagation {
 pub struct Push {
     /// When it is pushed.
     pub at: Instant,
+    /// The end of its fault; [`Instant::NEVER`] without one.
+    pub until: Instant,
     /// The number of its change. With that of an earlier one, or 0, it reverts everything since.
     pub config: u32,
     /// A label for results: `services.payment.workers = 2`, `back to 1`.
@@ -112,14 +114,14 @@ impl ConfigCentre {
             .unwrap_or(0)
     }
 
-    /// The changes after the first `made` pushes, without those that are left out. A fault has ended before the next push.
+    /// The changes after the first `made` pushes, without those that are left out, or whose fault has ended by the last.
     pub fn changes(&self, made: usize, is_left_out: impl Fn(usize) -> bool) -> Vec<u32> {
         let (mut changes, mut after) = (Vec::new(), vec![Vec::new()]);
         for (number, push) in self.pushes[..made].iter().enumerate() {
             if push.config as usize >= after.len() {
                 after.push([&changes[..], &[push.config]].concat());
             }
-            let has_ended = push.fault.is_some() && number + 1 < made;
+            let has_ended = push.until <= self.pushes[made - 1].at;
             if !has_ended && !is_left_out(number) {
                 changes.clone_from(&after[(push.config as usize).min(after.len() - 1)]);
             }

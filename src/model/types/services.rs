@@ -192,7 +192,7 @@ pub struct Pool {
 pub enum PoolOrder {
     /// The one that has waited longest.
     Fifo,
-    /// Any of them; `max_wait` starts over for the others.
+    /// Any of them.
     Race,
 }
 
@@ -216,10 +216,10 @@ pub struct Policy {
 }
 
 impl Policy {
-    /// The most attempts of one call: nested retries and hedges multiply.
-    pub fn max_attempts(&self) -> u64 {
+    /// The most attempts of one call to a service with so many instances: nested retries and hedges multiply.
+    pub fn max_attempts(&self, instances: u32) -> u64 {
         let each = self.config.layers.iter().map(|layer| match layer {
-            LayerConfig::Retry(retry) => retry.attempts,
+            LayerConfig::Retry(retry) => retry.attempts_at(instances),
             LayerConfig::Hedge(copies) => copies.attempts,
             LayerConfig::Custom(custom) if let Role::Retry(retry) = &custom.role => retry.attempts,
             _ => 1,

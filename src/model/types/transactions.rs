@@ -2,6 +2,7 @@
 
 use super::{Distribution, PolicyId, ServiceId, Target};
 use clock::Duration;
+use policy::OutcomeSet;
 
 /// A `transaction` step; the handler fails with `aborted` if it aborts.
 #[derive(Clone, PartialEq, Debug)]
@@ -73,6 +74,8 @@ pub struct Participant {
     pub work: Target,
     /// The endpoint of the same service that undoes the work after an abort; `None`: a message is enough.
     pub undo: Option<Target>,
+    /// The failures of the work that are undone although they are certain.
+    pub undo_on: OutcomeSet,
     /// The endpoint of the same service that confirms the work after a commit; `None`: a message is enough.
     pub confirm: Option<Target>,
     /// The keys that it locks; `None`: those of the transaction.

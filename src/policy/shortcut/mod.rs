@@ -62,6 +62,7 @@ fn is_plain_retry(config: &RetryConfig) -> bool {
         repicks,
         once_per_instance: _,
         same_instance,
+        moves_last_attempt: _,
         library,
     } = config;
     adaptive.is_none()

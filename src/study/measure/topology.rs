@@ -120,9 +120,10 @@ pub fn steps(service: &model::Service) -> impl Iterator<Item = &Step> {
 pub(crate) fn max_attempts(model: &Model) -> BTreeMap<String, u32> {
     let mut most = BTreeMap::new();
     for site in call_sites(model) {
+        let instances = model.services[site.target.service].max_replicas();
         if let Some(attempts @ 2..) = site
             .policy_in(model)
-            .map(|policy| policy.max_attempts() as u32)
+            .map(|policy| policy.max_attempts(instances) as u32)
         {
             let (caller, target) = (site.caller.name(model), model.target_name(site.target));
             let known = most.entry(format!("{caller}->{target}")).or_default();

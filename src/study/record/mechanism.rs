@@ -92,6 +92,8 @@ keywords! {
         InFlight = "in_flight",
         /// Callers choose instances that are gone.
         StaleEndpoints = "stale_endpoints",
+        /// A balancer prefers instances that fail fast, because they look idle.
+        Balancer = "balancer",
         /// Callers know of no ready instance.
         NoEndpoints = "no_endpoints",
         /// A probe restarts instances.

@@ -48,6 +48,9 @@ impl CallSettings {
 pub struct ServiceSettings {
     /// The number of its instances; with an autoscaler, the maximum.
     pub instances: u32,
+    /// The most instances that one fault makes fail before their work.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub failing_fast: Option<u32>,
     /// The features that it uses.
     pub features: BTreeSet<Feature>,
     /// Its `periodic` endpoints, as `service.endpoint`.
@@ -65,6 +68,10 @@ pub enum Feature {
     Hashing,
     /// The balancer picks instances for connections.
     Connections,
+    /// The balancer is `least_requests`.
+    LeastRequests,
+    /// The balancer is `peak_ewma`.
+    PeakEwma,
     /// The balancer has weights.
     Weights,
     /// It consumes `exclusive` partitions.

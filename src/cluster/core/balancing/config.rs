@@ -4,7 +4,7 @@ use super::hosts::{EnvoyRules, Rules};
 use super::shards::Shards;
 use clock::Duration;
 use engine::{Bits, Keyed, stream_key};
-use model::{BalancerPreset, ConnectsTo, Discovery, Model, Reconnect, Service};
+use model::{BalancerPreset, ConnectsTo, Discovery, Model, Reconnect, Service, WarmUpCurve};
 use policy::config::{BalancerConfig, ConnectionConfig, OutlierConfig, PriorityLevels};
 use policy::custom::balancer::CustomBalancerConfig;
 use std::sync::Arc;
@@ -34,6 +34,7 @@ pub(crate) struct BalancingConfig {
     pub(super) hash_keys: Option<u64>,
     pub(super) ejection: Option<OutlierConfig>,
     pub(super) slow_start: Option<Duration>,
+    pub(super) warm_up: WarmUpCurve,
     pub(super) max_per_instance: Option<u32>,
     pub(super) shards: Option<Shards>,
     pub(super) custom: Option<CustomBalancerConfig>,
@@ -84,6 +85,7 @@ impl BalancingConfig {
                 primaries: model.services[id].balancing.primaries,
                 hash_keys: hashed(&service.balancing.balancer),
                 slow_start: service.balancing.slow_start,
+                warm_up: service.balancing.warm_up,
                 max_per_instance: (service.balancing.max_per_instance).or(model.services[id]
                     .balancing
                     .custom

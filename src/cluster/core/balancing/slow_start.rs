@@ -1,4 +1,4 @@
-//! Slow start, as in Envoy: an instance that a caller has just learned of gets fewer requests at first.
+//! Slow start: an instance that a caller has just learned of gets fewer requests at first.
 //!
 //! With `preset: envoy`, that lowers its weight in the balancer. Any other balancer picks as usual; if the instance is new,
 //! the pick is accepted with the instance's share as the probability, and otherwise the balancer picks again.
@@ -8,13 +8,11 @@ use super::hosts::Hosts;
 use crate::core::NONE;
 use clock::{Duration, Instant};
 use engine::{Bits, Keyed};
+use model::WarmUpCurve;
 use policy::Usable;
 use policy::balance::Balancer;
 use policy::config::BalancerConfig;
 use std::sync::Arc;
-
-/// Envoy's `min_weight_percent`.
-const MIN_WEIGHT: f64 = 0.1;
 
 /// The largest number of picks for one attempt. Several are needed if all instances are new.
 const MAX_PICKS: u64 = 100;
@@ -26,6 +24,7 @@ const NEWCOMER: u64 = 0x6e65_7763_6f6d_6572;
 #[derive(Debug)]
 pub(super) struct SlowStart {
     window: Duration,
+    curve: WarmUpCurve,
     /// Whether the balancer compares instances, and would therefore pick the same one again.
     compares: bool,
     /// By instance, if the balancer takes weights: the full ones.
@@ -38,6 +37,7 @@ impl SlowStart {
     pub(super) fn of(config: &BalancingConfig) -> Option<Self> {
         Some(Self {
             window: config.slow_start?,
+            curve: config.warm_up,
             compares: compares(&config.balancer),
             full_weights: config.weights.clone(),
             weights: Vec::new(),
@@ -55,11 +55,12 @@ impl SlowStart {
         balance: impl Fn(&mut Balancer, Usable<'_>, u64) -> u32,
     ) -> u32 {
         let window = self.window.as_secs_f64();
+        let curve = self.curve;
         let share = |hosts: &Hosts, host| {
             let age = hosts
                 .candidate_since(host)
                 .map(|since| now.since(since).as_secs_f64());
-            age.map_or(1.0, |age| (age / window).clamp(MIN_WEIGHT, 1.0))
+            age.map_or(1.0, |age| curve.weight(age / window))
         };
         if let Some(full) = &self.full_weights {
             self.weights.clear();

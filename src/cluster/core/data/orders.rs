@@ -254,7 +254,7 @@ impl Orders {
 
     /// A store has it once less.
     pub fn undo(&mut self, effect: Effect, is_corrupt: bool) {
-        self.rolled_back(effect);
+        self.orders[effect.order].undone = true;
         let count = self.count(effect).of(is_corrupt);
         *count = count.saturating_sub(1);
     }
@@ -266,11 +266,6 @@ impl Orders {
             .then(|| self.count(effect).corrupt > 0)?;
         self.undo(effect, is_corrupt);
         Some(is_corrupt)
-    }
-
-    /// The write of an effect has not lasted.
-    pub(super) fn rolled_back(&mut self, effect: Effect) {
-        self.orders[effect.order].undone = true;
     }
 
     /// A transaction for the order with this number is over.

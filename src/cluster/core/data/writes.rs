@@ -87,7 +87,7 @@ impl Core {
             Writes::Local(txn) | Writes::Branch(txn) => {
                 self.data.uncommitted.of(request.key, txn).push(write);
             }
-            Writes::RolledBack => self.discard_write(write),
+            Writes::RolledBack => {}
         }
         true
     }
@@ -118,12 +118,6 @@ impl Core {
         self.publish_write(write);
     }
 
-    fn discard_write(&mut self, write: Write) {
-        if let Some(effect) = write.effect {
-            self.data.orders.rolled_back(effect);
-        }
-    }
-
     /// The local transaction of a participant's handler commits.
     pub(crate) fn commit_locally(&mut self, handler: TaskRef) {
         for write in self.end_locally(handler, Writes::Final) {
@@ -133,9 +127,7 @@ impl Core {
 
     /// It rolls back, unless it has committed.
     pub(crate) fn roll_back_locally(&mut self, handler: TaskRef) {
-        for write in self.end_locally(handler, Writes::RolledBack) {
-            self.discard_write(write);
-        }
+        self.end_locally(handler, Writes::RolledBack);
         self.release_branch(handler);
     }
 
@@ -189,7 +181,7 @@ impl Core {
             None => self.commit_write(write),
             Some(Some((_, writes))) => writes.push(write),
             // The handler waits for its write, so its transaction can only have rolled back.
-            Some(None) => self.discard_write(write),
+            Some(None) => {}
         }
     }
 }

@@ -2,36 +2,51 @@
 
 use crate::core::handler::task::TaskState;
 use crate::core::{Core, Event, SlotId, TaskId};
-use engine::Stamp;
+use engine::{Bits, Keyed, Stamp};
 use model::{FaultKind, Target};
 use policy::Outcome;
 
+/// Draws whether a fault makes a request fail.
+const FAULT_DRAW: u64 = 0x6661_756c_7400_0000;
+
+/// When a fault makes a request fail.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(in crate::core) enum Moment {
+    BeforeWork,
+    AfterWork,
+}
+
 impl Core {
-    /// How a request fails for which a number below the `error_ratio` of its instance was drawn. Each source of errors
-    /// has its part of that range. Faults of other endpoints have none, so that it may not fail.
-    pub(in crate::core) fn error_outcome(&self, root: TaskId, drawn: f64) -> Option<Outcome> {
+    /// How a fault or a revision makes a request fail at this moment, if one does. A request has one random number, and
+    /// each source of errors its part of the range.
+    pub(in crate::core) fn injected_error(&self, root: TaskId, moment: Moment) -> Option<Outcome> {
         let id = self.tasks[root].instance;
-        let own = (
-            self.revisions.conditions(self.instances[id].revision).1,
-            Outcome::Error,
-        );
+        let drawn = Keyed::new(self.tasks[root].key ^ FAULT_DRAW).unit();
+        if drawn >= self.instances[id].error_ratio {
+            return None;
+        }
+        let of_revision = self.revisions.conditions(self.instances[id].revision).1;
         let faults = self.faults.iter().filter_map(|fault| match fault.kind {
             FaultKind::Errors {
                 endpoint,
                 ratio,
                 outcome,
+                is_before_work,
                 ..
-            } if fault.hits(id) && self.runs_endpoint(root, endpoint) => Some((ratio, outcome)),
+            } if fault.hits(id) && self.runs_endpoint(root, endpoint) => {
+                Some((ratio, outcome, is_before_work))
+            }
             _ => None,
         });
-        let mut good = 1.0;
-        [own]
+        let mut sources = [(of_revision, Outcome::Error, false)]
             .into_iter()
-            .chain(faults)
-            .find_map(|(ratio, outcome)| {
-                good *= 1.0 - ratio;
-                (drawn < 1.0 - good).then_some(outcome)
-            })
+            .chain(faults);
+        let mut good = 1.0;
+        let (_, outcome, is_before_work) = sources.find(|(ratio, ..)| {
+            good *= 1.0 - ratio;
+            drawn < 1.0 - good
+        })?;
+        (is_before_work == (moment == Moment::BeforeWork)).then_some(outcome)
     }
 
     /// Updates the speed and the errors of instances for the current faults; work in progress changes its

@@ -3,7 +3,7 @@
 //! A fault acts on places; the instances there are fixed when the world is created, unless it draws a share of them or
 //! they move to another node.
 
-mod conditions;
+pub(super) mod conditions;
 mod crash;
 mod pause;
 

@@ -95,6 +95,10 @@ impl Core {
                     self.hold(id);
                     return;
                 }
+                Op::Connected { .. } if task.root == id => {
+                    return self.task_ended(id, Outcome::Success);
+                }
+                Op::Connected { body } => task.pc = body,
                 Op::Try { timeout, .. } => return self.begin_try(id, timeout),
                 Op::Crash { ratio } if self.program.step_bits(task).unit() < ratio => {
                     let instance = task.instance;

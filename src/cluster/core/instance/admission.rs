@@ -16,7 +16,7 @@ use crate::core::{CallId, Core, SlotId, TaskId};
 use crate::span::{Note, Refusal, SpanFact};
 use clock::{Duration, Instant};
 use engine::{Bits, Keyed};
-use model::{Refuse, Service};
+use model::{Model, Refuse, Service, ServiceId};
 use policy::config::{AdmissionConfig, DegradeConfig};
 use policy::{Admission, Admitted, Arriving, Degrader, Outcome, Pushback};
 
@@ -43,19 +43,23 @@ pub(crate) struct Guard {
 }
 
 impl Guard {
-    /// `None` if the service has no `admission`, `refuse` or `degrade`.
-    pub(crate) fn new(service: &Service) -> Option<Box<Self>> {
-        if service.admission.layers.is_empty()
-            && service.admission.degrade.is_none()
-            && service.admission.refuse.is_none()
-            && service.admission.custom.is_none()
-        {
-            return None;
-        }
+    /// Whether a service has `admission`, `refuse` or `degrade` at some time. Its guards count from the start, so that a
+    /// limit that comes later knows the requests in flight.
+    pub(super) fn is_needed(model: &Model, service: ServiceId) -> bool {
+        model.versions(service).any(|version| {
+            let admission = &version.admission;
+            !admission.layers.is_empty()
+                || admission.degrade.is_some()
+                || admission.refuse.is_some()
+                || admission.custom.is_some()
+        })
+    }
+
+    pub(super) fn new(service: &Service) -> Self {
         let limits = AdmissionConfig {
             layers: service.admission.layers.clone(),
         };
-        Some(Box::new(Self {
+        Self {
             custom: service.admission.custom.as_ref().map(CustomAdmission::new),
             admission: Admission::new(&limits),
             degrader: service.admission.degrade.as_ref().map(Degrader::new),
@@ -65,24 +69,28 @@ impl Guard {
             refuses_until: Instant::ZERO,
             held: 0,
             config: (limits, service.admission.degrade),
-        }))
+        }
     }
 
-    /// The instance gets new settings while it holds so many admitted requests. What does not change keeps its state.
-    pub(super) fn reconfigure(&mut self, new: Self, admitted: u32) {
+    /// The instance gets the settings of a revision. What does not change keeps its state.
+    pub(super) fn reconfigure(&mut self, service: &Service) {
+        let new = Self::new(service);
+        if self.settings() == new.settings() {
+            return;
+        }
         let old = std::mem::replace(self, new);
         if old.custom_config() == self.custom_config() {
             self.custom = old.custom;
         }
-        (self.admission, self.held) = (old.admission, admitted);
+        (self.admission, self.held) = (old.admission, old.held);
         self.admission
-            .reconfigure(&old.config.0, &self.config.0, admitted);
+            .reconfigure(&old.config.0, &self.config.0, old.held);
         if old.config.1 == self.config.1 {
             self.degrader = old.degrader;
         }
     }
 
-    pub(super) fn settings(&self) -> impl PartialEq {
+    fn settings(&self) -> impl PartialEq {
         (
             &self.config,
             &self.pacing,

@@ -1,13 +1,11 @@
 //! The end of a request at its instance: the answer is sent, or reaches its caller at once.
 
+use crate::core::faults::conditions::Moment;
 use crate::core::handler::task::TaskState;
 use crate::core::{CallId, Core, TaskId};
 use crate::span::SpanFact;
-use engine::{Bits, Keyed, Stamp};
+use engine::Stamp;
 use policy::Outcome;
-
-/// Draws whether a fault makes an answered request fail.
-const FAULT: u64 = 0x6661_756c_7400_0000;
 
 impl Core {
     /// The handler of a request has ended with success.
@@ -44,13 +42,9 @@ impl Core {
         if is_tracked && outcome.is_success() {
             self.serve_compensation(root);
         }
-        let task = &self.tasks[root];
-        let instance = &self.instances[task.instance];
-        if instance.error_ratio > 0.0
+        if self.instances[self.tasks[root].instance].error_ratio > 0.0
             && outcome.is_success()
-            && let drawn = Keyed::new(task.key ^ FAULT).unit()
-            && drawn < instance.error_ratio
-            && let Some(failure) = self.error_outcome(root, drawn)
+            && let Some(failure) = self.injected_error(root, Moment::AfterWork)
         {
             outcome = failure;
             self.record_failure_cause(root);

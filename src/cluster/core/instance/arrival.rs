@@ -1,5 +1,6 @@
 //! A request reaches its instance, which accepts it, or is down, paused or about to stop.
 
+use crate::core::faults::conditions::Moment;
 use crate::core::handler::task::TaskState;
 use crate::core::{Core, Event, Notice, Pc, ReplicaId, TaskId};
 use crate::span::SpanFact;
@@ -142,6 +143,10 @@ impl Core {
         }
         if is_tracked {
             self.begin_holding(root, is_write);
+            if let Some(failure) = self.injected_error(root, Moment::BeforeWork) {
+                self.record_failure_cause(root);
+                return self.task_ended(root, failure);
+            }
         }
         if was_delayed {
             self.serve_delayed(root);

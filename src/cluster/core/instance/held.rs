@@ -11,16 +11,23 @@ use std::collections::BTreeMap;
 /// Draws the number of requests after which an instance is recycled.
 const RECYCLE: u64 = 0x7265_6379_636c_6500;
 
-/// Whether the instances of a service look at each request: to count it, to multiply its work, or to refuse it as a standby.
+/// Whether the instances of a service look at each request: to count it, to multiply its work, or to fail it before that.
 pub(in crate::core) fn is_tracked(model: &Model, number: usize) -> bool {
     let service = &model.services[number];
     let is_followed = service.autoscale.as_ref().is_some_and(|scale| {
         let mut metrics = scale.metrics.iter();
         scale.min == 0 || metrics.any(|target| target.metric == ScaleMetric::Concurrency)
     });
+    let looks_at_requests = model.faults.iter().any(|fault| match fault.kind {
+        FaultKind::Slow { endpoint, .. } => endpoint.is_some_and(|it| it.service == number),
+        FaultKind::Errors { is_before_work, .. } => is_before_work,
+        _ => false,
+    });
     is_followed
+        || looks_at_requests
         || model.has_step(number, |step| matches!(step, Step::Per { .. }))
-        || (model.faults.iter()).any(|fault| matches!(fault.kind, FaultKind::Slow { endpoint: Some(it), .. } if it.service == number)) || model.may_run_out_of_memory(number) || model.services[number].lifecycle.recycle.is_some()
+        || model.may_run_out_of_memory(number)
+        || service.lifecycle.recycle.is_some()
         || service.standby.is_some()
 }
 

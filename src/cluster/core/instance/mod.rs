@@ -253,6 +253,7 @@ pub(super) fn instances(model: &Model, placed: &Placed) -> Table<SlotId, Instanc
 
     for (number, service) in model.services.iter().enumerate() {
         let is_plain_service = paths::is_plain_service(model, number);
+        let is_guarded = Guard::is_needed(model, number);
         let has_meters = meter::is_needed(model, number);
         let (needs_room, shares_cores) = (model.needs_room(number), model.may_share_cores(number));
         let revisions = model.revisions.iter().filter(|it| it.service == number);
@@ -350,7 +351,7 @@ pub(super) fn instances(model: &Model, placed: &Placed) -> Table<SlotId, Instanc
                     ..Counted::default()
                 },
                 slots: 0,
-                guard: Guard::new(service),
+                guard: is_guarded.then(|| Box::new(Guard::new(service))),
                 meter: has_meters.then(Box::default),
                 open: false,
                 plain: false,
@@ -372,6 +373,7 @@ pub(super) fn services(model: &Model) -> Vec<ServiceState> {
                 && service.balancing.outlier_ejection.is_some()
             || model.is_ever_drained(number)
             || service.autoscale.is_some()
+            || model.needs_room(number)
             || model.services[number].lifecycle.recycle.is_some()
             || model::disruptions_of(model, number).next().is_some()
             || model.deployments.iter().any(|d| d.service == number),

@@ -3,7 +3,6 @@
 //! Requests in progress keep their revision; those that arrive later are served by the new one. The instance keeps
 //! the state of all that does not change.
 
-use super::admission::Guard;
 use super::assembly::{Aspect, Parts, Revision};
 use crate::core::id::RevisionId;
 use crate::core::{Core, Pc, SlotId, Table, TaskId};
@@ -240,19 +239,8 @@ impl Core {
         );
         instance.queue_capacity = settings.queue_capacity.unwrap_or(u32::MAX);
         instance.abandoned = settings.server.abandoned;
-        let new = Guard::new(settings);
-        if instance.guard.as_deref().map(Guard::settings) != new.as_deref().map(Guard::settings) {
-            let admitted = self.tasks.ids();
-            let admitted =
-                admitted.filter(|&it| self.permits.has(it) && self.tasks[it].instance == id);
-            let admitted = Vec::from_iter(admitted);
-            match (&mut instance.guard, new) {
-                (Some(guard), Some(new)) => guard.reconfigure(*new, admitted.len() as u32),
-                (guard, new) => {
-                    *guard = new;
-                    admitted.into_iter().for_each(|it| self.permits.remove(it));
-                }
-            }
+        if let Some(guard) = &mut instance.guard {
+            guard.reconfigure(settings);
         }
         instance.update_flags();
         self.hand_over_policies(id, old, revision);

@@ -205,11 +205,15 @@ impl Core {
     }
 
     /// Whether an attempt is on its way to the station.
-    pub(crate) fn is_arriving(&self, attempt: TaskRef) -> bool {
+    pub(crate) fn is_under_way(&self, attempt: TaskRef) -> bool {
         use TaskState::{RequestInTransit, Unaccepted};
-        let is_under_way = matches!(self.tasks[attempt.id].state, RequestInTransit | Unaccepted);
+        matches!(self.tasks[attempt.id].state, RequestInTransit | Unaccepted)
+            && self.is_at(attempt, Progress::Sent)
+    }
+
+    /// Whether an attempt waits for the station to serve it.
+    pub(crate) fn has_arrived(&self, attempt: TaskRef) -> bool {
         self.is_at(attempt, Progress::Arrived)
-            || is_under_way && self.is_at(attempt, Progress::Sent)
     }
 
     /// Whether the caller of an attempt has not given it up.

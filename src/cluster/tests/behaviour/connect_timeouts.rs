@@ -1,5 +1,5 @@
 //! Proxies that give up connecting to a machine that is lost or cut off. Istio does so after 10 s, and Envoy after 5 s.
-//! HAProxy has no default, so Linux ends its attempt after 127 s. A SYN is sent again after 1, 3 and 7 s.
+//! HAProxy has no default, so Linux ends its attempt after 131 s.
 
 use super::log::run_for;
 use policy::Outcome::{self, Success, Timeout, Unavailable};
@@ -30,7 +30,7 @@ fn a_proxy_tries_another_instance_after_its_connect_timeout() {
     for (policy, timeout) in [
         (ISTIO, 10_000.0),
         (envoy, 5_000.0),
-        ("retry: {preset: haproxy}", 127_000.0),
+        ("retry: {preset: haproxy}", 131_000.0),
         (&format!("{ISTIO}, bulkhead: {{preset: envoy}}"), 10_000.0),
     ] {
         assert_eq!(
@@ -71,13 +71,41 @@ fn the_first_syn_after_an_outage_connects() {
         "loss: {from: s, to: front, ratio: 100%}",
         "crash: {instance: s-1, mode: blackhole}",
     ] {
-        let fault = format!("{{at: 1s, for: 5s, {fault}}}");
+        let fault = format!("{{at: 1s, for: 5500ms, {fault}}}");
         assert_eq!(
             calls(ISTIO, 1, "2000", &fault),
-            [(2000.0, 9100.0, Success)],
+            [(2000.0, 7100.0, Success)],
             "{fault}"
         );
     }
+}
+
+/// On loopback, Linux 7.3 connected after 2.05, 4.09, 5.12 and 11.2 s.
+#[test]
+fn a_syn_is_sent_again_as_by_linux() {
+    for (gap, connected) in [
+        (1500, 2000.0),
+        (3500, 4000.0),
+        (4500, 5000.0),
+        (7500, 11_000.0),
+    ] {
+        let fault = format!(
+            "{{at: 1s, for: {}ms, partition: {{groups: [[front], [s]]}}}}",
+            1000 + gap
+        );
+        let found = calls("retry: {preset: haproxy}", 1, "2000", &fault);
+        assert_eq!(found, [(2000.0, 2100.0 + connected, Success)]);
+    }
+}
+
+/// With `hash-type consistent` and `option redispatch`, HAProxy 2.6.12 took 2 s for the requests of a dead server.
+#[test]
+fn only_the_last_attempt_moves_and_at_once() {
+    let policy = "retry: {preset: haproxy, same_instance: true, another: true, backoff: 1s}";
+    assert_eq!(
+        calls(policy, 2, "2000 2000", "{at: 1s, crash: {instance: s-1}}"),
+        [(2000.0, 2100.0, Success), (2000.0, 4100.0, Success)]
+    );
 }
 
 #[test]

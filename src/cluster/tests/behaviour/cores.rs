@@ -107,3 +107,20 @@ workloads: {w: {target: s.e, AT(0 10)}}
     assert_eq!(calls, [(0.0, 20.0), (10.0, 30.0)]);
     assert_eq!(log.busy("s"), [(0.0, 1), (10.0, 2), (20.0, 1), (30.0, 0)]);
 }
+
+#[test]
+fn a_slower_processor_stretches_only_our_own_cpu_time() {
+    let latency = |settings: &str, requests: u32| {
+        let metric = super::log::measure(&format!(
+            "run: {{duration: 9s, work: 2}}
+services: {{s: {{workers: 99, {settings}, endpoints: {{e: [compute: 100ms]}}}}}}
+workloads: {{w: {{target: s.e, batch: {{size: {requests}}}}}}}"
+        ));
+        metric("w.latency.mean")[1].round()
+    };
+    assert_eq!(latency("cores: 1", 1), 200.0);
+    assert_eq!(latency("external: true", 1), 100.0);
+    assert_eq!(latency("cores: 1, cpu_share: 10%", 1), 110.0);
+    // Each request takes 20 ms of the one core.
+    assert_eq!(latency("cores: 1, cpu_share: 10%", 50), 1000.0);
+}

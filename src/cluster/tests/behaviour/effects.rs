@@ -148,7 +148,7 @@ fn an_abort_of_two_phase_commit_takes_no_debit_back() {
                 }
                 .run()
             ),
-            [(Compensated, 10)]
+            [(Refused, 10)]
         );
     }
 }

@@ -39,3 +39,17 @@ fn only_the_named_endpoint_is_slow_and_only_during_the_fault() {
         assert_eq!(log.ends("b->s.b"), [175.0, 1400.0], "{keys}");
     }
 }
+
+#[test]
+fn errors_before_the_work_take_no_time() {
+    let fault = "{at: 500ms, errors: {service: s, endpoint: a, ratio: 100%, before_work: true}}";
+    let log = with("", fault);
+    assert_eq!(
+        log.calls("a->s.a"),
+        [(0.0, 100.0, Success), (1000.0, 1000.0, Error)]
+    );
+    assert_eq!(log.count("b->s.b", Success), 2);
+    // A request that is being served when the fault begins is spared.
+    let log = with("", &fault.replace("500ms", "50ms"));
+    assert_eq!(log.count("a->s.a", Success), 1);
+}

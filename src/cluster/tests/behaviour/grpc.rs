@@ -223,3 +223,18 @@ fn an_idle_connection_has_no_pings_until_its_next_request() {
     let calls = pinging("10s", "100000", "500000");
     assert_eq!(calls, [(100_000.0, 130_000.0, Unavailable)]);
 }
+
+/// The new provider has the weight 1 for 12 s, and then 2 to 9 for 6 s each, against 100.
+#[test]
+fn the_warm_up_of_dubbo_begins_at_a_hundredth() {
+    let metric = super::log::measure(
+        "run: {duration: 70s, warmup: 10s, replications: 10}
+services: {s: {instances: 2, workers: 9, balancer: {preset: dubbo, slow_start: 10m}, discovery: {kubernetes: {propagation: 0s}}, endpoints: {e: []}}}
+workloads: {w: {target: s.e, arrivals: {deterministic: {rate: 200/s}}}}
+deployments: [{service: s, at: 10s, change: {errors: 100%}, strategy: {canary: {share: 50%, for: 10m}}}]",
+    );
+    let shares =
+        [1, 1, 2, 3, 4, 5, 6, 7, 8, 9].map(|weight| f64::from(weight) / f64::from(100 + weight));
+    let exact = 1.0 - shares.iter().sum::<f64>() / 10.0;
+    super::log::assert_agrees(metric("w.availability"), exact, 0.01);
+}

@@ -364,7 +364,15 @@ services:
 workloads: {w: {target: app.get, AT(1000 10100 10100)}}
 faults: [{at: 4s, for: 6s, crash: {service: db}}, {at: 5s, for: 1s, crash: {service: app}}]",
     );
-    assert_eq!(log.ends("app->db.login"), [10_300.0, 10_500.0]);
+    // The pool tries from 6 s on, after pauses that double from 10 ms. Its next try would be at 11.11 s.
+    let mut logins = log.calls("app->db.login");
+    logins.retain(|login| login.0 >= 6000.0);
+    let (failed, opened) = logins.split_at(9);
+    assert_eq!(failed[8], (8550.0, 8550.0, policy::Outcome::Unavailable));
+    assert_eq!(
+        Vec::from_iter(opened.iter().map(|login| login.1)),
+        [10_300.0, 10_500.0]
+    );
 }
 
 #[test]

@@ -186,3 +186,34 @@ fn a_pool_learns_of_a_reboot_only_from_its_dead_connections() {
     );
     assert_eq!(after("refuse", ""), [Success; 3]);
 }
+
+#[test]
+fn a_pool_replaces_a_retired_connection_in_the_background() {
+    let with = |times| {
+        let pool = "size: 1, min_size: 1, lifetime: 50ms";
+        ends(1, [pool, "connect: [wait: 5ms]", ""], times, "")
+    };
+    // The next connection is open at 55 ms, and the one after it at 105 ms.
+    assert_eq!(with("60 110"), [(70.0, Success), (120.0, Success)]);
+    // A request that comes in between opens its own.
+    assert_eq!(with("52"), [(67.0, Success)]);
+    // One that was in use at the end of its lifetime is replaced afterwards.
+    assert_eq!(with("45 61"), [(55.0, Success), (71.0, Success)]);
+}
+
+/// With HikariCP 7.1.0 and a stub driver, none of 4,000 such requests waited for a connection to be opened.
+#[test]
+fn no_request_waits_for_the_lifetime_of_hikaricp() {
+    let log = super::log::run_for(
+        "200s",
+        "
+services:
+  app:
+    workers: 200
+    pools: {db: {size: 10, min_size: 10, lifetime: {uniform: {low: 22.5s, high: 30s}}}}
+    endpoints: {get: [{hold: db, connect: [wait: 300ms], steps: [wait: 5ms]}]}
+workloads: {w: {target: app.get, arrivals: {deterministic: {rate: 20/s}}}}",
+    );
+    let calls = log.calls("w->app.get");
+    assert!(calls.len() > 3900 && calls.iter().all(|(from, to, _)| to - from < 7.0));
+}

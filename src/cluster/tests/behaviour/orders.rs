@@ -4,6 +4,7 @@ use super::log::{Log, run};
 use stormglass_cluster::OrderState::{
     self, Compensated, Confirmed, Corrupt, Duplicated, Lost, Open, Refused, Stuck, Unacknowledged,
 };
+use stormglass_cluster::TransactionFact;
 
 /// Requests at these times; `pay` is the handler of the second service, `rest` further sections. The first
 /// service writes, then calls.
@@ -178,7 +179,15 @@ workloads: {{w: {{target: order.create, AT(0 10 20)}}}}
             states(&log)
         };
         assert_eq!(shop("0"), [(Confirmed, 3)], "{protocol}");
-        assert_eq!(shop("100%"), [(Compensated, 3)], "{protocol}");
+        assert_eq!(shop("100%"), [(after_abort(protocol), 3)], "{protocol}");
+    }
+}
+
+/// The state of an order whose first participant has written. Only a step of a saga or of TCC has committed that.
+fn after_abort(protocol: &str) -> OrderState {
+    match protocol {
+        "saga" | "tcc" => Compensated,
+        _ => Refused,
     }
 }
 
@@ -223,10 +232,10 @@ workloads: {{w: {{target: shop.book, AT(0)}}}}
 fn only_the_writes_of_a_participant_itself_roll_back() {
     for protocol in ["two_phase_commit", "saga", "tcc"] {
         for (hold, aborted) in [
-            ("wait: 50ms, write: seats.held", Compensated),
+            ("wait: 50ms, write: seats.held", after_abort(protocol)),
             (
                 "parallel: [[wait: 50ms, write: seats.held], [wait: 1ms]]",
-                Compensated,
+                after_abort(protocol),
             ),
             ("call: seat.inner", Stuck),
             (
@@ -236,9 +245,15 @@ fn only_the_writes_of_a_participant_itself_roll_back() {
         ] {
             let book = |charge| booking(protocol, hold, charge);
             assert_eq!(book("wait: 5ms"), [(Confirmed, 1)], "{protocol}: {hold}");
-            for charge in ["wait: 5ms, fail: 1", "wait: 1s"] {
-                assert_eq!(book(charge), [(aborted, 1)], "{protocol}: {hold}; {charge}");
-            }
+            assert_eq!(book("wait: 1s"), [(aborted, 1)], "{protocol}: {hold}");
+            // The tries of TCC run side by side, so this cancel comes before the write has committed.
+            let is_early = protocol == "tcc" && aborted == Compensated;
+            let aborted = if is_early { Refused } else { aborted };
+            assert_eq!(
+                book("wait: 5ms, fail: 1"),
+                [(aborted, 1)],
+                "{protocol}: {hold}"
+            );
         }
     }
 }
@@ -248,5 +263,61 @@ fn a_branch_that_outlives_its_local_transaction_shares_its_fate() {
     let hold = "{parallel: [[wait: 50ms, write: seats.held], [wait: 1ms]], require: 1}";
     let book = |charge| booking("two_phase_commit", hold, charge);
     assert_eq!(book("wait: 5ms"), [(Confirmed, 1)]);
-    assert_eq!(book("wait: 5ms, fail: 1"), [(Compensated, 1)]);
+    assert_eq!(book("wait: 5ms, fail: 1"), [(Refused, 1)]);
+}
+
+/// A bank has debited the money before the step fails.
+#[test]
+fn a_saga_undoes_the_failures_that_its_participant_lists() {
+    let ended = |undo_on: &str| {
+        states(&run(&format!(
+            "
+stores: {{money: {{owner: bank}}}}
+orders: {{workload: w, effects: [money.charged]}}
+services:
+  order: {{endpoints: {{place: [transaction: {{protocol: saga, participants: [{{work: pay.charge, undo: pay.refund{undo_on}}}]}}]}}}}
+  pay: {{endpoints: {{charge: [call: bank.debit, fail: 100%], refund: [call: bank.credit]}}}}
+  bank: {{endpoints: {{debit: [write: money.charged], credit: []}}}}
+workloads: {{w: {{target: order.place, AT(0)}}}}"
+        )))
+    };
+    assert_eq!(ended(""), [(Stuck, 1)]);
+    assert_eq!(ended(", undo_on: [conflict]"), [(Stuck, 1)]);
+    assert_eq!(ended(", undo_on: [error]"), [(Compensated, 1)]);
+}
+
+/// The coordinator crashes at this time, and is back 2 s later. A message takes 10 ms, so *Prepare* is sent at 10 ms.
+fn crashed_coordinator(at: &str) -> Log {
+    run(&format!(
+        "
+network: {{within_zone: {{latency: 10ms}}}}
+stores: {{money: {{owner: bank}}}}
+orders: {{workload: w, effects: [money.charged]}}
+services:
+  order: {{endpoints: {{place: [transaction: {{protocol: two_phase_commit, participants: [bank.debit]}}]}}}}
+  bank: {{endpoints: {{debit: [write: money.charged, wait: 100ms]}}}}
+workloads: {{w: {{target: order.place, AT(0)}}}}
+faults: [{{at: {at}, for: 2s, crash: {{service: order}}}}]"
+    ))
+}
+
+#[test]
+fn writes_that_never_committed_are_not_compensated() {
+    assert_eq!(states(&crashed_coordinator("50ms")), [(Refused, 1)]);
+}
+
+#[test]
+fn a_prepare_in_flight_outlives_its_coordinator() {
+    let in_flight = crashed_coordinator("15ms");
+    assert_eq!(in_flight.completed("bank"), [120.0]);
+    // The participant cannot tell when the coordinator has crashed, and is in doubt for as long.
+    let doubts = |log: &Log| {
+        let facts = log.transactions().iter();
+        let is_doubt =
+            |(_, fact): &&(f64, TransactionFact)| matches!(fact, TransactionFact::InDoubt(_));
+        Vec::from_iter(facts.filter(is_doubt).map(|(at, _)| *at))
+    };
+    let arrived = doubts(&crashed_coordinator("25ms"));
+    assert!(matches!(arrived[..], [at] if at > 2025.0), "{arrived:?}");
+    assert_eq!(doubts(&in_flight), arrived);
 }

@@ -103,3 +103,29 @@ config: {{pushes: [{}]}}",
         ended.reason
     );
 }
+
+#[test]
+fn a_limit_that_a_change_adds_counts_the_requests_in_flight() {
+    let log = run_for(
+        "1s",
+        "
+services: {s: {workers: 9, endpoints: {e: [wait: 100ms]}}}
+workloads: {w: {target: s.e, AT(0 10 60 105 106)}}
+config: {pushes: [{at: 50ms, set: {services.s.admission: {concurrency_limit: {fixed: 2}}}}]}",
+    );
+    assert_eq!(log.refused("s"), [60.0, 106.0]);
+}
+
+#[test]
+fn a_change_outlasts_the_bad_configuration_that_it_overlaps() {
+    let log = run_for(
+        "1s",
+        "
+services: {s: {workers: 9, endpoints: {a: [wait: 1ms], b: [wait: 1ms]}}}
+workloads: {a: {target: s.a, AT(0 150 250 350)}, b: {target: s.b, AT(0 150 250 350)}}
+config: {pushes: [{at: 200ms, set: {services.s.endpoints.b: [wait: 5ms]}}]}
+faults: [{at: 100ms, for: 200ms, config: {set: {services.s.endpoints.a: [wait: 9ms]}}}]",
+    );
+    assert_eq!(log.ends("a->s.a"), [1.0, 159.0, 259.0, 351.0]);
+    assert_eq!(log.ends("b->s.b"), [1.0, 151.0, 255.0, 355.0]);
+}

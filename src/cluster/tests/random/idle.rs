@@ -122,3 +122,19 @@ fn something_idle_changes_nothing() {
         Some(checks.fold(first, Result::and))
     });
 }
+
+/// The only instance of `s` has left its lost node, and finds no other.
+#[test]
+fn callers_leave_out_an_instance_without_a_node_with_or_without_an_autoscaler() {
+    let [without, with] = ["", "autoscale: {min: 1, max: 6, queue_length: 1000000},"].map(|key| {
+        let model = model_of(&format!(
+            "run: {{duration: 1s, seed: 1}}
+zones: {{z: {{nodes: 1, cores: 4}}}}
+services: {{s: {{{key} reschedule_after: 100ms, endpoints: {{e: []}}}}}}
+workloads: {{w: {{target: s.e, batch: {{size: 1, at: 500ms}}}}}}
+faults: [{{at: 100ms, crash: {{node: z-1, mode: blackhole}}}}]"
+        ));
+        results(&model, Instant::ZERO + model.run.duration)
+    });
+    assert_eq!(without, with);
+}

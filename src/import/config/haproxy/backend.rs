@@ -231,6 +231,52 @@ fn queue(group: &Group<'_>, scope: &Scope<'_>, settings: &mut CallSettings, syst
     );
 }
 
+const DEFAULT_RETRIES: u32 = 3;
+
+/// Which retries go to another server.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Redispatch {
+    Never,
+    AtLast,
+    Always,
+}
+
+/// What `option redispatch` does, as in `stream_choose_redispatch` of HAProxy 3.6-dev2.
+fn redispatches(
+    option: &Directive<'_>,
+    retries: u32,
+    group: &Group<'_>,
+    scope: &Scope<'_>,
+    system: &mut System,
+) -> Redispatch {
+    if group.method.value != Method::Hash {
+        return Redispatch::Always;
+    }
+    // Hashing by a map gives the same server again.
+    let hash_type = scope.get("hash-type");
+    if hash_type.is_none_or(|kind| kind.word(1) != "consistent") || group.active().count() == 1 {
+        return Redispatch::Never;
+    }
+    // Every so many retries move. A negative number counts from the last.
+    let retries = i64::from(retries);
+    let stated = option.word(2).parse().unwrap_or(-1);
+    let period = if stated < 0 {
+        retries + 1 + stated
+    } else {
+        stated
+    };
+    if period <= 1 {
+        return Redispatch::Always;
+    }
+    if period > retries {
+        return Redispatch::Never;
+    }
+    if period < retries {
+        unread("the interval of option redispatch", option.node, system);
+    }
+    Redispatch::AtLast
+}
+
 fn retries(group: &Group<'_>, scope: &Scope<'_>, route: &mut Route, system: &mut System) {
     let retries = scope.number("retries", system);
     let conditions = scope.get("retry-on").filter(|_| !group.by_connection);
@@ -243,19 +289,25 @@ fn retries(group: &Group<'_>, scope: &Scope<'_>, route: &mut Route, system: &mut
     let mut keys = FlowMap::new("preset", "haproxy");
     keys = keys.with_some(
         "attempts",
-        count.filter(|count| *count != 3).map(notation::attempts),
+        count
+            .filter(|count| *count != DEFAULT_RETRIES)
+            .map(notation::attempts),
     );
-    // Hashing by a map gives the same server again.
-    let is_fixed = group.method.value == Method::Hash
-        && scope
-            .get("hash-type")
-            .is_none_or(|kind| kind.word(1) != "consistent");
-    let stays = redispatch.is_none() || is_fixed;
-    if stays || group.active().count() == 1 {
-        keys = if stays {
-            keys.with("same_instance", true)
-        } else {
-            keys.with("another", false)
+    let moves = match redispatch {
+        Some(option) => redispatches(
+            option,
+            count.unwrap_or(DEFAULT_RETRIES),
+            group,
+            scope,
+            system,
+        ),
+        None => Redispatch::Never,
+    };
+    if moves != Redispatch::Always || group.active().count() == 1 {
+        keys = match moves {
+            Redispatch::Never => keys.with("same_instance", true),
+            Redispatch::AtLast => keys.with("same_instance", true).with("another", true),
+            Redispatch::Always => keys.with("another", false),
         };
         // Only a failed connection is followed by a pause.
         if on.contains(&"unavailable") {

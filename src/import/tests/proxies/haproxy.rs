@@ -62,6 +62,17 @@ fn the_queue_is_before_the_attempts_and_the_timeout_is_for_each() {
     );
 }
 
+/// `stream_choose_redispatch` moves a request with a hash only at every n-th retry, and by default at the last.
+#[test]
+fn a_hash_keeps_retries_at_their_server_until_the_redispatch() {
+    let retry = |option: &str| policy(&format!("balance uri;hash-type consistent;{option}"), "");
+    let at_last = "retry: {preset: haproxy, same_instance: true, another: true, backoff: 1s}";
+    assert_eq!(retry("option redispatch"), at_last);
+    assert_eq!(retry("option redispatch 3"), at_last);
+    assert_eq!(retry("option redispatch 1"), "retry: {preset: haproxy}");
+    assert_eq!(retry("option redispatch 4"), retry(""));
+}
+
 #[test]
 fn retries_stay_at_their_server_without_redispatch() {
     let stays = "retry: {preset: haproxy, same_instance: true, backoff: 1s}";

@@ -37,7 +37,7 @@ record! {
         optional slow: SlowShape,
         /// Forced writes to disk take longer.
         optional slow_disk: SlowDiskShape,
-        /// Requests fail after they were served.
+        /// Requests fail.
         optional errors: ErrorsShape,
         /// Messages take longer.
         optional latency: LatencyFault,
@@ -170,6 +170,8 @@ fault_at_place! {
         required ratio: Ratio,
         /// The kind of failure that their callers see, which decides about retries and ejection.
         default with: Outcome = "error",
+        /// Whether they fail as they arrive, without any work or effect, and not after they were served.
+        default before_work: bool = "false",
         /// The only endpoint that is hit, as ENDPOINT or SERVICE.ENDPOINT; all when absent.
         optional endpoint: String,
     }
@@ -284,6 +286,7 @@ pub(super) fn resolve(fault: FaultShape, names: &Names, cx: &mut Reader<'_>) -> 
             endpoint: endpoint_at(place, &errors.endpoint, names, cx)?,
             ratio,
             outcome: *errors.with,
+            is_before_work: *errors.before_work,
         });
     }
     if let Some(Spanned { value, .. }) = fault.latency {

@@ -79,6 +79,8 @@ pub(crate) struct ServiceNames {
     /// Its number of instances and its endpoints; `None` where it could not be read.
     pub(crate) known: Option<(u32, Vec<String>)>,
     pub(crate) external: bool,
+    /// As it is written.
+    pub(crate) cpu_share: f64,
     pub(crate) replicated: bool,
     /// Its replicas are standbys, without a log.
     pub(crate) standby: bool,
@@ -89,6 +91,23 @@ pub(crate) struct ServiceNames {
     pub(crate) broker: bool,
     /// Its pools of connections; `None` where they could not be read.
     pub(crate) pools: Option<Vec<String>>,
+}
+
+impl ServiceNames {
+    /// How many times as long its `compute` steps take with this `run.work`, which multiplies only our own CPU time.
+    pub(crate) fn slowdown_by(&self, work: f64) -> f64 {
+        if self.external {
+            1.0
+        } else {
+            1.0 + (work - 1.0) * self.cpu_share
+        }
+    }
+
+    /// The share of these steps that is CPU time then.
+    pub(crate) fn cpu_share_with(&self, work: f64) -> f64 {
+        let slowdown = self.slowdown_by(work);
+        (self.cpu_share + (slowdown - 1.0)) / slowdown
+    }
 }
 
 impl AsRef<str> for ServiceNames {

@@ -246,7 +246,7 @@ pub(crate) fn resolve(layers: NamedMap<Layers>, names: &Names, cx: &mut Reader<'
 
 /// Checks that attempts and timers fit into a call's state: nested retries multiply them.
 fn check_sizes(policy: &Policy, at: TextSpan, cx: &mut Reader<'_>) {
-    let (config, attempts) = (&policy.config, policy.max_attempts());
+    let (config, attempts) = (&policy.config, policy.max_attempts(u32::MAX));
     let hedges = Vec::from_iter(config.layers.iter().filter_map(|layer| match layer {
         LayerConfig::Hedge(copies) => Some(copies.attempts),
         _ => None,

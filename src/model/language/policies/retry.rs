@@ -54,7 +54,7 @@ record! {
         optional repicks: Count<0, 100> = "0",
         /// Whether there are at most as many attempts as instances.
         optional once_per_instance: bool = "false",
-        /// Whether all attempts go to the instance of the first.
+        /// Whether all attempts go to the instance of the first. With `another`, the last one does not, and has no backoff.
         #[role(Detail)]
         optional same_instance: bool = "false",
         /// Limits the rate of attempts, and adapts the limit to throttling.
@@ -236,11 +236,9 @@ pub(super) fn resolve_retry(
             .help("keep `repicks` to limit how often the balancer picks, else `another`")
             .note(repicks.span, "`repicks` is here");
     }
-    let another = shape.another.iter().filter(|flag| flag.value);
-    let repicks = shape.repicks.iter().filter(|repicks| repicks.0 > 0);
-    let mut others = (another.map(|flag| flag.span)).chain(repicks.map(|repicks| repicks.span));
+    let repicks = shape.repicks.as_ref().filter(|repicks| repicks.0 > 0);
     let same = shape.same_instance.as_ref().filter(|flag| flag.value);
-    if let (Some(same), Some(other)) = (same, others.next()) {
+    if let (Some(same), Some(other)) = (same, repicks.map(|repicks| repicks.span)) {
         cx.problem(
             other,
             "a retry cannot go to another instance and to the same",
@@ -331,6 +329,7 @@ const MAX_GRPC_ATTEMPTS: u32 = 5;
 fn configure(mut config: RetryConfig, shape: &RetryShape, cx: &mut Reader<'_>) -> RetryConfig {
     apply_keys!(shape => config: attempts, retry_on, throttled_initial, pause_when_exhausted);
     apply_keys!(shape => config: repicks, once_per_instance, same_instance);
+    config.moves_last_attempt = config.same_instance && shape.another.as_deref() == Some(&true);
     if shape.retry_on.is_some() {
         config.resends = Resends::All;
         // This is Istio over gRPC, whose requests share a connection instead of opening their own.

@@ -4,7 +4,7 @@ use super::balancer::{BalancerKey, BalancerShape};
 use crate::language::quantity::PositiveDuration;
 use crate::language::reader::{OptionalKey, Reader};
 use crate::language::shape::{record, words};
-use crate::{BalancerPreset, ConnectsTo, GrpcChannel, Keepalive};
+use crate::{BalancerPreset, ConnectsTo, GrpcChannel, Keepalive, WarmUpCurve};
 use clock::Duration;
 
 /// Envoy's `update_merge_window`.
@@ -87,6 +87,13 @@ pub(super) fn resolve_preset(key: &BalancerKey, cx: &mut Reader<'_>) -> Option<B
             ..resolve_channel(key, "dubbo", cx)
         }),
     })
+}
+
+pub(super) fn warm_up_curve(key: &BalancerKey) -> WarmUpCurve {
+    match key.settings.preset.as_deref() {
+        Some(Software::Dubbo) => WarmUpCurve::Dubbo,
+        _ => WarmUpCurve::Envoy,
+    }
 }
 
 fn resolve_channel(

@@ -79,7 +79,7 @@ words! {
     "an order": PoolOrder {
         /// The one that has waited longest.
         "fifo" => Self::Fifo,
-        /// Any of them, as with the row locks of PostgreSQL; `max_wait` starts over for the others.
+        /// Any of them, as in Go's `database/sql`.
         "race" => Self::Race,
     }
 }

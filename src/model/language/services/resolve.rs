@@ -1,6 +1,6 @@
 //! Puts the keys of a service together.
 
-use super::balancer_presets::resolve_preset;
+use super::balancer_presets::{resolve_preset, warm_up_curve};
 use super::{CodelShape, DisciplineShape, FailedCalls, ServiceShape, rollout};
 use crate::language::names::Names;
 use crate::language::names::PlaceKind;
@@ -34,6 +34,9 @@ pub(super) fn service(
     cx: &mut Reader<'_>,
 ) -> Service {
     check_combinations(&shape, cx);
+    if let Some(share) = &mut shape.cpu_share {
+        share.value.0 = names.services()[id].cpu_share_with(cx.work);
+    }
     // It changes no run; searches read it from the model's sources.
     let _ = &shape.proxy;
     let instances = shape.instances.0.max(1);
@@ -148,9 +151,11 @@ fn balancing(
     cx: &mut Reader<'_>,
 ) -> Balancing {
     let preset = resolve_preset(&key, cx);
+    let warm_up = warm_up_curve(&key);
     let BalancerKey { kind, settings } = key.value;
     let mut balancing = resolve_balancing(kind, instances, cx);
     balancing.preset = preset;
+    balancing.warm_up = warm_up;
     if let Some(at) = settings
         .slow_start
         .span()

@@ -128,7 +128,8 @@ impl Handler<'_> {
         let names = self.names;
         Some(match step {
             Step::Compute(step) => self.per(step.per, cx, |cx| {
-                ModelStep::Compute(step.compute.value.times(cx.work), drawn(step.per_request))
+                let slowdown = names.services()[self.service].slowdown_by(cx.work);
+                ModelStep::Compute(step.compute.value.times(slowdown), drawn(step.per_request))
             })?,
             Step::Wait(step) => self.per(step.per, cx, |_| {
                 ModelStep::Wait(step.wait.value, drawn(step.per_request))

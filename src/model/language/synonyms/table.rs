@@ -27,7 +27,7 @@ pub const ENTRIES: &[Synonyms] = &[
     entry("connection timeout, acquire timeout, checkout timeout", &["max_wait"],
         "`max_wait` of one of the `pools` of a service, or of a `bulkhead`"),
     entry("lock, row lock, row locks, mutex, lock timeout, select for update, advisory lock", &["pools", "hold"],
-        "`pools: {row: {size: 1}}` of a service, and the step `{hold: row, steps: […]}`; with `order: race` as in PostgreSQL"),
+        "`pools: {row: {size: 1}}` of a service, and the step `{hold: row, steps: […]}`"),
     entry("usl, universal scalability law, scalability, lock contention, coherency", &["contention"],
         "`contention: {alpha: 2%, beta: 0.01%}` of a service"),
     entry("cpu, cpus, vcpus, cpu limit, resources, limits", &["cores", "compute"],

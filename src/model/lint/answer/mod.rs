@@ -3,7 +3,7 @@
 
 mod parallel;
 
-use super::graph::{Graph, Op, Time};
+use super::graph::{CallSite, Graph, Op, Time};
 use super::latency::LinkLatencies;
 use super::layers::{hedge_runs, min_copies, retry, retry_runs};
 use parallel::joined;
@@ -192,8 +192,7 @@ impl Answers {
             ..callee
         };
         self.attempt[site] = callee.delayed_by(self.network[site]);
-        let layers = graph.layers(call_site);
-        let mut call = through(graph, layers, self.attempt[site], &mut |_, _, _| {});
+        let mut call = through(graph, call_site, self.attempt[site], &mut |_, _, _| {});
         if call_site.optional {
             // The handler goes on in any case, and at once if the call is skipped.
             (call.ok, call.least) = (1.0, 0.0);
@@ -342,16 +341,16 @@ impl Answers {
     }
 }
 
-/// The answer to a call with this policy, from that to one attempt. `each` is called for every layer, innermost
+/// The answer to a call with its policy, from that to one attempt. `each` is called for every layer, innermost
 /// first, with its index, the answer inside of it, and the mean number of times that it runs the call.
 pub(super) fn through(
     graph: &Graph<'_>,
-    layers: &[LayerConfig],
+    site: &CallSite,
     attempt: Answer,
     each: &mut dyn FnMut(usize, Answer, f64),
 ) -> Answer {
     let mut answer = attempt;
-    for (index, layer) in layers.iter().enumerate().rev() {
+    for (index, layer) in graph.layers(site).iter().enumerate().rev() {
         let inside = answer;
         let mut runs = 1.0;
         match layer {
@@ -381,7 +380,9 @@ pub(super) fn through(
                 if let Some(retry) = retry(layer)
                     && retry.retry_on.contains(Outcome::Error)
                 {
-                    runs = rounds(1.0 - answer.ok, retry.attempts).min(retry_runs(retry, u32::MAX));
+                    let instances = graph.instances_called(site);
+                    runs = rounds(1.0 - answer.ok, retry.attempts_at(instances))
+                        .min(retry_runs(retry, instances));
                     answer.ok = (answer.ok * runs).min(1.0);
                     answer.typical *= runs;
                     answer.held *= runs;

@@ -90,11 +90,12 @@ fn lasts_ns(queue: &MessageQueue, deliveries: u32, each_ns: f64) -> f64 {
 /// The longest time for which a handler backs off between its own retries of a call.
 fn backoff_ns(graph: &Graph<'_>, endpoint: usize) -> f64 {
     let sites = &graph.sites[graph.endpoints[endpoint].sites.clone()];
-    let layers = sites.iter().flat_map(|site| graph.layers(site));
-    layers
-        .filter_map(|layer| retry(layer))
-        .map(pauses)
-        .fold(0.0, f64::max)
+    let each = sites.iter().flat_map(|site| {
+        let instances = graph.instances_called(site);
+        let retries = graph.layers(site).iter().filter_map(|layer| retry(layer));
+        retries.map(move |retry| pauses(retry, retry.attempts_at(instances)))
+    });
+    each.fold(0.0, f64::max)
 }
 
 /// The time until callers can use a service again after a crash.

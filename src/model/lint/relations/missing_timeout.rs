@@ -127,10 +127,9 @@ pub(super) fn check(
                     .max(generous.min(MAX_SHARE * patience[endpoint]))
                     .max(usual + slowest[call.target]);
                 busy += flow.carried[site] * usual / 1e9 / workers;
-                attempts = attempts.max(
-                    call.policy
-                        .map_or(1, |policy| model.policies[policy].max_attempts()),
-                );
+                attempts = attempts.max(call.policy.map_or(1, |policy| {
+                    model.policies[policy].max_attempts(graph.instances_called(call))
+                }));
             }
             let mut layers = format!("timeout: {}", format_ns(timeout));
             if is_crowded(calls)

@@ -234,13 +234,6 @@ fn invalid_pushes_are_reported_at_their_place() {
             "at the same time",
         ),
         (
-            with(
-                "config: {pushes: [{at: 12s, back_to: 0}]}\n\
-                 faults: [{at: 10s, for: 5s, config: {set: {services.back.workers: 1}}}]",
-            ),
-            "while a bad configuration is active",
-        ),
-        (
             with("faults: [{mtbf: 10s, mttr: 5s, config: {set: {services.back.workers: 1}}}]"),
             "can only be applied once",
         ),

@@ -31,6 +31,7 @@ fn all_faults() {
     assert_eq!(
         read("errors: {service: s, ratio: 30%}"),
         FaultKind::Errors {
+            is_before_work: false,
             endpoint: None,
             place: Place::Service(0),
             ratio: 0.3,

@@ -122,5 +122,5 @@ scenarios: {other: {set: {services.s.queue: null, policies.p.retry: {attempts: 2
 ";
     let model = &scenarios(text, &[]).unwrap()[0].model;
     assert_eq!(model.services[0].queue_capacity, None);
-    assert_eq!(model.policies[0].max_attempts(), 2);
+    assert_eq!(model.policies[0].max_attempts(1), 2);
 }

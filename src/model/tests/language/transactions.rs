@@ -28,6 +28,7 @@ fn target(service: usize, endpoint: usize) -> Target {
 
 fn part(work: Target) -> Participant {
     Participant {
+        undo_on: policy::OutcomeSet::NONE,
         keys: None,
         policy: None,
         work,

@@ -435,3 +435,41 @@ fn models_of_the_repository() {
         assert_eq!(warnings, meant, "{name}");
     }
 }
+
+fn warnings_of(text: &str) -> Vec<Diagnostic> {
+    let loaded = read(text, "model.yaml", &(), &[]).unwrap();
+    lint(&loaded)
+}
+
+#[test]
+fn nginx_makes_as_many_attempts_as_there_are_instances() {
+    let with_timeout = |timeout: &str| {
+        warnings_of(&format!(
+            "policies: {{browser: [timeout: {timeout}], upstream: [preset: nginx]}}
+services:
+  router: {{threading: async, endpoints: {{page: [{{call: api.page, policy: upstream}}]}}}}
+  api: {{instances: 2, workers: 100, endpoints: {{page: [compute: 10ms]}}}}
+workloads: {{users: {{target: router.page, policy: browser, arrivals: {{poisson: {{rate: 1/s}}}}}}}}"
+        ))
+    };
+    // Two attempts of one minute.
+    assert_eq!(with_timeout("119s").len(), with_timeout("121s").len() + 1);
+}
+
+#[test]
+fn a_third_party_cannot_prepare() {
+    let count = |protocol: &str, is_external: bool| {
+        let warnings = warnings_of(&format!(
+            "services:
+  shop: {{workers: 9, endpoints: {{buy: [transaction: {{protocol: {protocol}, participants: [psp.charge]}}]}}}}
+  psp: {{external: {is_external}, workers: 9, endpoints: {{charge: [compute: 4ms]}}}}
+workloads: {{buyers: {{target: shop.buy, arrivals: {{poisson: {{rate: 8/s}}}}}}}}"
+        ));
+        warnings.len()
+    };
+    assert_eq!(
+        ["two_phase_commit", "xa", "saga"].map(|it| count(it, true)),
+        [1, 1, 0]
+    );
+    assert_eq!(count("two_phase_commit", false), 0);
+}

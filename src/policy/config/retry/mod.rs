@@ -41,6 +41,9 @@ pub struct RetryConfig {
     /// All attempts go to the instance of the first, at which the call keeps its place between them (HAProxy
     /// without `option redispatch`). Takes precedence over `repicks`.
     pub same_instance: bool,
+    /// With `same_instance`, the last attempt follows `repicks` nevertheless, without a back-off (HAProxy's
+    /// `option redispatch` if it balances by a hash).
+    pub moves_last_attempt: bool,
     /// The software whose further rules apply.
     pub library: Option<RetryLibrary>,
 }
@@ -103,12 +106,22 @@ impl Default for RetryConfig {
             repicks: 0,
             once_per_instance: false,
             same_instance: false,
+            moves_last_attempt: false,
             library: None,
         }
     }
 }
 
 impl RetryConfig {
+    /// The most attempts of a call to a service with so many instances.
+    pub fn attempts_at(&self, instances: u32) -> u32 {
+        if self.once_per_instance {
+            self.attempts.min(instances)
+        } else {
+            self.attempts
+        }
+    }
+
     /// The delay before the `n`-th retry of a call, from 1 on, for custom
     /// retry layers. `memory` is 0 before the first retry, and then belongs to the call: some jitters depend on it.
     pub fn delay(&self, n: u32, memory: &mut u64, random: &mut impl FnMut() -> u64) -> Duration {

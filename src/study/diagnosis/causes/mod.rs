@@ -4,6 +4,7 @@
 //! clauses. A clause states what the evidence shows, or what the model says, and has no measured figure: those stand in the
 //! rows of the rule. Names stand in backquotes.
 
+pub(super) mod balancer;
 mod capacity;
 mod case;
 mod instances;
@@ -26,7 +27,8 @@ use record::{Cause, CauseKind, DueKind, RunRecord, edge};
 use rule::{Clause, Rule, filled};
 use sorted::Order;
 
-pub const RULES: [&[Rule]; 6] = [
+pub const RULES: [&[Rule]; 7] = [
+    balancer::RULES,
     capacity::RULES,
     pools::RULES,
     instances::RULES,

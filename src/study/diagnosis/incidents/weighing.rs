@@ -8,6 +8,7 @@ use itertools::Itertools;
 use record::mechanism::Role;
 use record::profile::{Fate, queue_of};
 use record::{RunRecord, edge};
+use sorted::Order;
 
 /// A mechanism stands out from this share on, and further ones are named from the second.
 const MIN_SHARE_OF_FIRST: f64 = 0.25;
@@ -95,7 +96,15 @@ pub(super) fn of_witnesses(
             .iter()
             .all(|(root, _)| (root.mechanism, &root.at) != (worse.mechanism, &worse.at))
     });
-    let mut root_causes = Vec::from_iter(found.iter().map(|(factor, _)| factor.clone()));
+    let mut root_causes = Vec::new();
+    for (cause, own) in &found {
+        let of_balancer = causes::balancer::part_of(record, cause, own);
+        let mut rest = cause.clone();
+        rest.share -= of_balancer.as_ref().map_or(0.0, |part| part.share);
+        root_causes.push(rest);
+        root_causes.extend(of_balancer);
+    }
+    root_causes.order_by(|a, b| b.share.total_cmp(&a.share));
     causes::join_failed_starts(record, &mut root_causes);
     Incident {
         symptom,

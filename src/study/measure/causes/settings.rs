@@ -109,6 +109,22 @@ fn retries_same_instance(layers: &[LayerConfig], callee: &Service) -> bool {
         && retries.all(|retry| retry.same_instance || retry.repicks == 0 && hashes_keys(callee))
 }
 
+/// See [`ServiceSettings::failing_fast`].
+fn failing_fast(model: &Model, service: usize) -> Option<u32> {
+    let counts = model.faults.iter().filter_map(|fault| match fault.kind {
+        model::FaultKind::Errors {
+            place,
+            is_before_work: true,
+            ..
+        } => {
+            let hit = model.instances_at(place).into_iter();
+            Some(hit.filter(|(own, ..)| *own == service).count() as u32)
+        }
+        _ => None,
+    });
+    counts.filter(|count| *count > 0).max()
+}
+
 fn hashes_keys(service: &Service) -> bool {
     matches!(
         service.balancing.balancer,
@@ -182,6 +198,10 @@ fn service(model: &Model, s: usize) -> ServiceSettings {
     };
     let is_resized =
         (model.revisions.iter()).any(|new| new.service == s && new.settings.workers != it.workers);
+    let picking = match &it.balancing.balancer {
+        BalancerConfig::ZoneAware { within, .. } => within,
+        other => other,
+    };
     let features = [
         (
             F::VaryingWorkers,
@@ -203,6 +223,14 @@ fn service(model: &Model, s: usize) -> ServiceSettings {
             matches!(&it.balancing.balancer, BalancerConfig::Weighted { weights } if !weights.iter().all_equal()),
         ),
         (F::Hashing, hashes_keys(it)),
+        (
+            F::LeastRequests,
+            matches!(picking, BalancerConfig::LeastRequests { .. }),
+        ),
+        (
+            F::PeakEwma,
+            matches!(picking, BalancerConfig::PeakEwma { .. }),
+        ),
         (F::Counts, counts(model, s)),
         (F::Shards, it.balancing.shard_size.is_some()),
         (F::SelfPreservation, preserves),
@@ -210,6 +238,7 @@ fn service(model: &Model, s: usize) -> ServiceSettings {
     let used = features.into_iter().filter(|(_, is_used)| *is_used);
     ServiceSettings {
         instances: it.max_replicas(),
+        failing_fast: failing_fast(model, s),
         features: used.map(|(feature, _)| feature).collect(),
         jobs: (it.periodic.iter())
             .map(|job| format!("{}.{}", it.name, it.endpoints[job.endpoint].name))

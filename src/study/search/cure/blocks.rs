@@ -28,7 +28,7 @@ pub(super) fn of(mechanism: M) -> impl Iterator<Item = &'static str> {
         M::OutOfMemory | M::MemoryPressure | M::Leak => {
             "memory leak recycle admission queue prefetch"
         }
-        M::Down | M::InFlight | M::StaleEndpoints | M::NoEndpoints | M::Paused => {
+        M::Down | M::InFlight | M::StaleEndpoints | M::Balancer | M::NoEndpoints | M::Paused => {
             "discovery balancer outlier_ejection retry shutdown disruption_budget replication zone zones periodic"
         }
         M::Restarts | M::Exits => "liveness discovery crash poison_crashes max_deliveries",

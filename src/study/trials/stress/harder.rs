@@ -16,7 +16,7 @@ use std::collections::BTreeMap;
 /// A real processor drifts by so much within an hour.
 const SLOWER: f64 = 1.2;
 
-/// The change with which all work takes a fifth longer.
+/// The change with which all CPU time takes a fifth longer.
 pub fn slower(loaded: &Loaded) -> Set {
     let today = loaded
         .sources

@@ -393,7 +393,7 @@ impl Program {
         let (body, connect) = (self.body(caller, steps), self.here());
         if let Some(opening) = opening {
             self.steps(caller, opening);
-            self.ops.push(Op::Jump { to: body });
+            self.ops.push(Op::Connected { body });
         }
         self.patch_jump(skip);
         self.ops[at] = Op::Hold {
@@ -403,6 +403,7 @@ impl Program {
         };
         let connected = self.here();
         self.holds.push(Hold {
+            pool: (caller.service, pool as usize),
             usage,
             connects: opening.is_some(),
             connect,

@@ -49,6 +49,8 @@ pub(crate) enum Op {
     Repeat { times: u32, body: Pc },
     /// The body that begins at `body`, by a task of its own that holds a connection of this pool of the service.
     Hold { pool: u32, body: Pc, hold: u32 },
+    /// The end of the steps that open a connection. A request goes on with this body, and a pool's own job ends.
+    Connected { body: Pc },
     /// The body after the next operation, by a task of its own. If that fails or exceeds the timeout, the handler
     /// continues at `fallback`, or fails if that is [`NONE`](crate::core::NONE).
     Try { timeout: Duration, fallback: Pc },
@@ -126,10 +128,12 @@ pub(crate) struct StepSite {
 /// A `hold` step.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Hold {
+    /// The service, and the number of the pool there.
+    pool: (ServiceId, usize),
     pub(crate) usage: HoldUsage,
     /// Whether it has steps that open a connection.
     pub(crate) connects: bool,
-    /// The operation after its body. The steps that open a connection begin there, and end with a jump to the body.
+    /// The operation after its body. The steps that open a connection begin there, and end with [`Op::Connected`].
     pub(crate) connect: Pc,
     /// The end of these steps.
     pub(crate) connected: Pc,
@@ -206,6 +210,13 @@ impl Program {
     pub(crate) fn alternative(&self, table: u32, drawn: f64) -> Pc {
         let choices = &self.choices[table as usize];
         choices[choices.partition_point(|(reached, _)| *reached <= drawn)].1
+    }
+
+    /// The first operation of the first `connect` steps for a pool of a service.
+    pub(crate) fn connect_steps(&self, service: ServiceId, pool: usize) -> Option<Pc> {
+        let mut holds = self.holds.iter();
+        let hold = holds.find(|hold| hold.connects && hold.pool == (service, pool))?;
+        Some(hold.connect)
     }
 
     /// Whether an endpoint that begins at `entry` is for the leader of a group.

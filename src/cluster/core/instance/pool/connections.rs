@@ -34,8 +34,8 @@ struct Client {
     idle: VecDeque<Idle>,
     /// The lifetimes of its connections, and the bits to draw them with.
     lifetime: Option<(Sampler, Keyed)>,
-    /// Whether it opens connections by itself, which it does if that takes no steps.
-    refills: bool,
+    /// Whether a new connection takes no steps, so that no event is needed to replace one.
+    opens_at_once: bool,
     /// While it is cut off: until when its service counts each connection that was open before.
     unheard: Option<Vec<Instant>>,
 }
@@ -94,13 +94,13 @@ impl Connections {
     }
 
     /// Adds the next pool.
-    pub(super) fn add(&mut self, settings: model::Pool, key: u64, refills: bool) {
+    pub(super) fn add(&mut self, settings: model::Pool, key: u64, opens_at_once: bool) {
         let server = settings.to.unwrap_or(self.servers.len() - 1);
         self.servers[server].clients.push(self.clients.len());
         let lifetime = settings.lifetime.as_ref().map(sampler::lower);
         self.clients.push(Client {
             lifetime: lifetime.map(|it| (it, Keyed::new(key ^ LIFETIME_DRAW))),
-            refills,
+            opens_at_once,
             settings,
             server,
             in_use: 0,
@@ -134,13 +134,44 @@ impl Connections {
         let taken = match self.clients[pool].idle.pop_back() {
             Some(idle) if now >= idle.dies => Taken::ClosedBy(server as u32),
             Some(idle) => Taken::Idle(idle.retires),
-            None if self.clients[pool].unheard.is_none() && self.room(now, server) == 0 => {
-                Taken::RefusedBy(server as u32)
-            }
-            None => Taken::New(self.clients[pool].retirement(now)),
+            None => self.open(now, pool),
         };
         self.clients[pool].in_use += 1;
         taken
+    }
+
+    /// Takes a new connection, if a pool has fewer than its `min_size`. It must be [released](Self::release), too.
+    pub(super) fn take_missing(&mut self, now: Instant, pool: usize) -> Option<Taken> {
+        self.expire(now, pool);
+        if self.count(pool) >= self.clients[pool].settings.min_size as usize {
+            return None;
+        }
+        let taken = self.open(now, pool);
+        self.clients[pool].in_use += 1;
+        Some(taken)
+    }
+
+    fn open(&mut self, now: Instant, pool: usize) -> Taken {
+        let server = self.clients[pool].server;
+        if self.clients[pool].unheard.is_none() && self.room(now, server) == 0 {
+            Taken::RefusedBy(server as u32)
+        } else {
+            Taken::New(self.clients[pool].retirement(now))
+        }
+    }
+
+    /// The connections of a pool, idle or not.
+    pub(super) fn count(&self, pool: usize) -> usize {
+        self.clients[pool].in_use + self.clients[pool].idle.len()
+    }
+
+    /// When the lifetime of an idle connection ends next, if the pool may have to replace it.
+    pub(super) fn next_retirement(&self, pool: usize) -> Option<Instant> {
+        let client = &self.clients[pool];
+        if client.settings.min_size == 0 || client.lifetime.is_none() {
+            return None;
+        }
+        client.idle.iter().map(|idle| idle.retires).min()
     }
 
     /// A connection is no longer used. Unless it is closed, it is `open_until` the end of its lifetime.
@@ -257,7 +288,7 @@ impl Connections {
         }
     }
 
-    /// Closes the idle connections whose lifetime is over. A pool that refills has replaced those that `min_size` needs.
+    /// Closes the idle connections whose lifetime is over. A pool that opens them at once has replaced those that `min_size` needs.
     fn retire(&mut self, now: Instant, pool: usize) {
         let client = &mut self.clients[pool];
         let retired = Vec::from_iter(
@@ -272,7 +303,7 @@ impl Connections {
             (client.settings.min_size as usize).saturating_sub(client.in_use + client.idle.len());
         for at in retired
             .into_iter()
-            .take(if client.refills { missing } else { 0 })
+            .take(if client.opens_at_once { missing } else { 0 })
         {
             let lifetime = self.clients[pool]
                 .retirement(at)

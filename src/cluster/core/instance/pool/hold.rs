@@ -7,7 +7,7 @@ use super::connections::Taken;
 use crate::cause::RootCause;
 use crate::core::handler::program::Hold;
 use crate::core::handler::task::TaskState;
-use crate::core::{Core, Event, Op, Pc, SlotId, TaskId};
+use crate::core::{Core, Op, Pc, SlotId, TaskId};
 use crate::facts::BulkheadFact;
 use crate::span::BranchKind;
 use clock::Instant;
@@ -139,10 +139,6 @@ impl Core {
 
     /// A task has waited for a connection as long as it may.
     pub(in crate::core) fn pool_timeout(&mut self, id: TaskId, turn: u32) {
-        if let Some(end) = self.extended_deadline(id) {
-            self.tasks[id].stamp = self.engine.schedule(end, Event::StepTimeout(id));
-            return;
-        }
         if self.causes.is_some() {
             self.record_pool_cause(id);
         }
@@ -150,13 +146,6 @@ impl Core {
         self.report_pool(index, (0, 0), [0, 1]);
         self.release_dropped_connections();
         self.task_ended(id, Outcome::Error);
-    }
-
-    /// The end of a task's waiting time, if it began again with the last race that the task lost.
-    fn extended_deadline(&self, id: TaskId) -> Option<Instant> {
-        let pool = &self.pools.list[self.pool_of(id)? as usize];
-        let end = pool.race.as_ref()?.last + pool.max_wait;
-        (end > self.now).then_some(end)
     }
 
     /// A task no longer waits for a connection; returns which pool.
@@ -218,6 +207,7 @@ impl Core {
             self.pools
                 .connections
                 .release(self.now, index as usize, open_until);
+            self.refill_pool(index);
         }
         self.report_pool(index, (-(count as i32), 0), [0, 0]);
         self.serve_pool(index);
@@ -262,14 +252,11 @@ impl Core {
         loop {
             let pool = &mut self.pools.list[index as usize];
             let is_paused = |instance: SlotId| self.instances[instance].pauses > 0;
-            let is_unwanted = pool.race.is_none() && pool.wait_queue.len() == 0;
-            if is_unwanted || pool.in_use == pool.size || pool.instance.is_some_and(is_paused) {
+            let waiting = pool.wait_queue.len() as u32;
+            if waiting == 0 || pool.in_use == pool.size || pool.instance.is_some_and(is_paused) {
                 return;
             }
-            let position = pool.race.as_mut().map_or(0, |race| {
-                race.last = self.now;
-                race.draws.below(pool.wait_queue.len() as u32)
-            });
+            let position = pool.race.as_mut().map_or(0, |draws| draws.below(waiting));
             let next = pool
                 .wait_queue
                 .iter()

@@ -13,6 +13,9 @@ impl Core {
         for index in self.pools.of(instance) {
             self.drop_leaks(index, instance);
             if self.pools.list[index as usize].instance.is_some() {
+                if let Some(refill) = &mut self.pools.list[index as usize].refill {
+                    refill.forget_failures();
+                }
                 self.review_pool_link(index as usize);
                 self.fill_pool(index as usize);
             }
@@ -20,16 +23,19 @@ impl Core {
         self.release_dropped_connections();
     }
 
-    /// Opens the `min_size` connections of a pool if that takes no steps, and its service responds.
+    /// Opens the `min_size` connections of a pool. If that takes no steps, they are there as soon as its service responds.
     fn fill_pool(&mut self, index: usize) {
         let pool = &self.pools.list[index];
+        if pool.refill.is_some() {
+            return self.refill_pool(index as u32);
+        }
         let responds = |service| {
             self.instances_of(service).any(|server| {
                 let from = Address::Instance(pool.instance.unwrap_or(server));
                 self.is_up(from) && self.reach(from, server, Duration::MAX) == Reach::Responds
             })
         };
-        if !pool.connects && self.pools.connections.server_of(index).is_none_or(responds) {
+        if self.pools.connections.server_of(index).is_none_or(responds) {
             self.pools.connections.start(self.now, index);
         }
     }

@@ -4,15 +4,17 @@ mod branches;
 mod connections;
 mod hold;
 mod links;
+mod refill;
 
 use super::Instance;
 use crate::core::wait_queue::WaitQueue;
-use crate::core::{DrawNumbers, SlotId, Table, TaskId, TaskRef};
+use crate::core::{DrawNumbers, Program, SlotId, Table, TaskId, TaskRef};
 use branches::Kept;
 use clock::{Duration, Instant};
 use connections::Connections;
 use engine::{Keyed, stream_key};
-use model::{Model, PoolOrder, Step};
+use model::{Model, PoolOrder};
+use refill::Refill;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// All pools of a world.
@@ -43,10 +45,11 @@ pub(crate) struct Pools {
 struct Pool {
     /// `None` if it is shared.
     instance: Option<SlotId>,
+    service: u32,
     /// Whether it matters which of its connections are open.
     follows_connections: bool,
-    /// Whether a new connection may take steps.
-    connects: bool,
+    /// If a new connection takes steps.
+    refill: Option<Refill>,
     /// For its draws.
     key: u64,
     /// For each `hold` that has not returned its connections: the instance, and their number. They count as in use.
@@ -57,20 +60,14 @@ struct Pool {
     max_wait: Duration,
     in_use: u32,
     wait_queue: WaitQueue,
-    race: Option<Race>,
-}
-
-/// The state of a pool whose free connections go to any of the waiting tasks.
-#[derive(Debug)]
-struct Race {
-    draws: Keyed,
-    /// When the others began to wait again.
-    last: Instant,
+    /// The draws of the next task, if free connections go to any of those that wait.
+    race: Option<Keyed>,
 }
 
 impl Pools {
     pub(in crate::core) fn new(
         model: &Model,
+        program: &Program,
         instances: &Table<SlotId, Instance>,
         seed: u64,
         replication: u32,
@@ -87,25 +84,12 @@ impl Pools {
             Some(first)
         });
         let firsts: Vec<usize> = firsts.collect();
-        let opens = |step: &Step| {
-            matches!(
-                step,
-                Step::Hold {
-                    connect: Some(_),
-                    ..
-                }
-            )
-        };
-        let services = model.services.iter().enumerate();
-        let connects =
-            Vec::from_iter(services.map(|(number, service)| {
-                !service.pools.is_empty() && model.has_step(number, opens)
-            }));
         let mut numbers = DrawNumbers::default();
         for (instance, service) in instances.entries().map(|(id, i)| (id, i.service as usize)) {
             pools.first.push(pools.indices.len() as u32);
             let own = (firsts[service]..).zip(&model.services[service].pools);
             for (number, pool) in own {
+                let connect = program.connect_steps(service, number - firsts[service]);
                 let index = pools.list.len();
                 if pool.is_shared && instances[instance].local > 0 {
                     let of_previous_instance =
@@ -116,14 +100,15 @@ impl Pools {
                 pools.indices.push(index as u32);
                 let key =
                     Keyed::child(key, numbers.next(Some(&instances[instance]), number as u64));
-                pools.connections.add(pool.clone(), key, !connects[service]);
+                pools.connections.add(pool.clone(), key, connect.is_none());
                 if pool.is_shared || instances[instance].is_up() {
                     pools.connections.start(Instant::ZERO, index);
                 }
                 pools.list.push(Pool {
                     instance: (!pool.is_shared).then_some(instance),
-                    follows_connections: pool.to.is_some() || connects[service],
-                    connects: connects[service],
+                    service: service as u32,
+                    follows_connections: pool.to.is_some() || connect.is_some(),
+                    refill: connect.map(Refill::new),
                     key,
                     leaks: Vec::new(),
                     number,
@@ -131,10 +116,7 @@ impl Pools {
                     max_wait: pool.max_wait,
                     in_use: 0,
                     wait_queue: WaitQueue::default(),
-                    race: (pool.order == PoolOrder::Race).then(|| Race {
-                        draws: Keyed::new(key),
-                        last: Instant::ZERO,
-                    }),
+                    race: (pool.order == PoolOrder::Race).then(|| Keyed::new(key)),
                 });
             }
         }

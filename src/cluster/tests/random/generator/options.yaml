@@ -47,6 +47,7 @@ Crash Errors Pause Slow SlowDisk Stop:
   - {UNLESS: [leader, instance], share: $ratio}
 Errors:
   - {with: $Outcome}
+  - {before_work: true}
 Errors Slow:
   - {WHEN: ["service:"], endpoint: e0}
   - {UNLESS: ["service:", "instance:", "leader:"], endpoint: s0.e0}
@@ -154,6 +155,7 @@ Transaction:
   - {UNLESS: [lock_timeout], on_conflict: $OnConflict}
 Participant:
   - {keys: {count: 2}}
+  - {undo_on: [error, rejected]}
 
 # Routing
 LeastRequests:
