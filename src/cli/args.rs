@@ -64,14 +64,6 @@ fn load(text: &str) -> Result<Set, String> {
     Ok(Set::new("run.load", text))
 }
 
-/// How many threads work.
-#[derive(clap::Args, Clone, Copy, Debug)]
-pub(crate) struct Threads {
-    /// Number of threads; the results do not depend on it [default: one for each core].
-    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
-    pub(crate) threads: Option<u16>,
-}
-
 /// Where a result goes.
 #[derive(clap::Args, Clone, Debug)]
 pub(crate) struct Output {

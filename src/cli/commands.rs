@@ -6,7 +6,7 @@ use crate::search::{CapacityArgs, Search, file};
 use crate::{
     check, compare, explain, export, fit, import, manual, merge, new, report, run, schema,
 };
-use crate::{sweep, trace, ui, validate};
+use crate::{sweep, threads, trace, ui, validate};
 use clap::{Parser, Subcommand};
 use clap_complete::Shell;
 use std::path::PathBuf;
@@ -31,6 +31,7 @@ pub(crate) const GROUPS: [(&str, &[&str]); 7] = [
     name = "stormglass",
     version,
     max_term_width = 100,
+    mut_subcommands = threads::with_flag,
     after_help = "\
 Examples:
   stormglass new shop

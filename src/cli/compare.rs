@@ -1,6 +1,6 @@
 //! `stormglass compare`: several settings under the same random numbers, and what differs.
 
-use crate::args::{Format, Output, Threads, Values, input_file, print_latex};
+use crate::args::{Format, Output, Values, input_file, print_latex};
 use crate::exit::Exit;
 use api::{CompareRequest, CompareResult};
 use std::path::PathBuf;
@@ -30,9 +30,6 @@ pub(crate) struct CompareArgs {
     values: Values,
 
     #[command(flatten)]
-    threads: Threads,
-
-    #[command(flatten)]
     output: Output,
 }
 
@@ -49,7 +46,7 @@ pub(crate) fn compare(args: CompareArgs) -> Result<Exit, Exit> {
         (format, _) => format.print(result),
     };
     let project = args.values.project(&args.files[0]);
-    let answer = output.answer(&project, request, args.threads.threads, print)?;
+    let answer = output.answer(&project, request, print)?;
     let is_worse = matches!(&answer.result, CompareResult::UnderFaults(change) if change.outcome == ChangeOutcome::Worse);
     Ok(match Exit::after(&answer) {
         Exit::Done if is_worse => Exit::ObjectiveMissed,

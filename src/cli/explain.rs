@@ -1,6 +1,6 @@
 //! `stormglass explain`: the root causes of failures and slow requests, and the changes that help.
 
-use crate::args::{Output, Threads, Values, input_file};
+use crate::args::{Output, Values, input_file};
 use crate::exit::Exit;
 use crate::files::{folder_of, save};
 use crate::work;
@@ -26,9 +26,6 @@ pub(crate) struct ExplainArgs {
     values: Values,
 
     #[command(flatten)]
-    threads: Threads,
-
-    #[command(flatten)]
     output: Output,
 }
 
@@ -38,14 +35,13 @@ pub(crate) fn explain(args: ExplainArgs) -> Result<Exit, Exit> {
         input,
         request,
         values,
-        threads: Threads { threads },
         output,
     } = args;
     let is_yaml = input
         .extension()
         .is_some_and(|it| it == "yaml" || it == "yml");
     if !input.is_dir() && (is_yaml || input.exists()) {
-        return output.deliver(&values.project(&input), request, threads);
+        return output.deliver(&values.project(&input), request);
     }
     let run = api::disk::read_run(&input)?;
     if request.seed.is_some() || request.scenario.is_some() || !values.sets().is_empty() {
@@ -57,7 +53,7 @@ pub(crate) fn explain(args: ExplainArgs) -> Result<Exit, Exit> {
     }
     let job = request.of_run(run, values.project(&input));
     let out_dir = output.out.as_ref().map(|_| output.open(&job)).transpose()?;
-    let answer = work::answer(job, threads)?;
+    let answer = work::answer(job)?;
     output.format.print(&answer.result);
     if let Some(out_dir) = out_dir.flatten() {
         save(

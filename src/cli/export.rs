@@ -1,6 +1,6 @@
 //! `stormglass export`: the values of a model as a diff of the files that it was imported from, or a load test.
 
-use crate::args::{Format, Threads, Values, input_file};
+use crate::args::{Format, Values, input_file};
 use crate::exit::Exit;
 use crate::{terminal, work};
 use api::{ExportRequest, Render};
@@ -33,15 +33,12 @@ pub(crate) struct ExportArgs {
 
     #[command(flatten)]
     values: Values,
-
-    #[command(flatten)]
-    threads: Threads,
 }
 
 /// Prints the diff, the patches or the script. What they change, and what they cannot, goes to standard error.
 pub(crate) fn export(args: ExportArgs) -> Result<Exit, Exit> {
     let project = args.values.project(&args.file);
-    let answer = work::ask(&project, args.request, args.threads.threads)?;
+    let answer = work::ask(&project, args.request)?;
     let (result, files) = (&answer.result, &answer.result.files);
     if answer.stopped {
         return Ok(Exit::Interrupted(None));

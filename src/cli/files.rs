@@ -17,10 +17,9 @@ impl Output {
         &self,
         project: &Project,
         request: Q,
-        threads: Option<u16>,
     ) -> Result<Exit, Exit> {
         let print = |result: &Q::Result| self.format.print(result);
-        Ok(Exit::after(&self.answer(project, request, threads, print)?))
+        Ok(Exit::after(&self.answer(project, request, print)?))
     }
 
     /// The same for a command that prints the result in its own way.
@@ -28,12 +27,11 @@ impl Output {
         &self,
         project: &Project,
         request: Q,
-        threads: Option<u16>,
         print: impl FnOnce(&Q::Result),
     ) -> Result<Answer<Q::Result>, Exit> {
         let job = work::prepare(project, request)?;
         let out_dir = self.open(&job)?;
-        let answer = work::answer(job, threads)?;
+        let answer = work::answer(job)?;
         print(&answer.result);
         if let Some(out_dir) = &out_dir {
             let out_dir = folder_of(&answer, out_dir);

@@ -1,6 +1,6 @@
 //! `stormglass fit`: finds unknown values of a model from measured figures.
 
-use crate::args::{Format, Threads, Values, input_file, with_stdin};
+use crate::args::{Format, Values, input_file, with_stdin};
 use crate::exit::Exit;
 use crate::{messages, terminal, work};
 use api::{FitRequest, FitResult};
@@ -27,9 +27,6 @@ pub(crate) struct FitArgs {
     #[command(flatten)]
     values: Values,
 
-    #[command(flatten)]
-    threads: Threads,
-
     /// What to print.
     #[arg(long, value_enum, default_value_t = Format::Text)]
     format: Format,
@@ -39,7 +36,7 @@ pub(crate) struct FitArgs {
 pub(crate) fn fit(args: FitArgs) -> Result<Exit, Exit> {
     let has_unknowns = !args.request.unknowns.is_empty();
     let project = with_stdin(args.values.project(&args.model));
-    let result = work::ask(&project, args.request, args.threads.threads)?.result;
+    let result = work::ask(&project, args.request)?.result;
     let FitResult { fit, assumed, .. } = &result;
     if !has_unknowns && fit.found.len() < *assumed {
         messages::note(&format!(

@@ -90,7 +90,7 @@ pub(crate) fn import(args: ImportArgs) -> Result<Exit, Exit> {
     if out.is_none() {
         (style.width, style.color) = terminal::error_style();
     }
-    let answer = work::answer(job, None)?;
+    let answer = work::answer(job)?;
     let checked = &answer.result.model;
     match out {
         None if args.format != Format::Text => {}

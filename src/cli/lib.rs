@@ -31,6 +31,7 @@ mod search;
 mod shard;
 mod sweep;
 mod terminal;
+mod threads;
 mod trace;
 mod ui;
 mod validate;
@@ -49,10 +50,11 @@ use study::shell_line;
 /// process and may end it.
 pub fn main(words: Vec<OsString>) -> u8 {
     let matches = help::command().try_get_matches_from(words);
-    let args = matches.and_then(|matches| Args::of(&matches));
-    let args = args.unwrap_or_else(|error| with_hint(error).exit());
+    let matches = matches.unwrap_or_else(|error| with_hint(error).exit());
+    let args = Args::of(&matches).unwrap_or_else(|error| error.exit());
     interrupt::survive_file_size_limit();
-    plugins::around(|| args.command.run().unwrap_or_else(|exit| exit)).report()
+    let command = || args.command.run().unwrap_or_else(|exit| exit);
+    plugins::around(|| threads::run_on(threads::count(&matches), command)).report()
 }
 
 /// A file in the place of a command was probably meant to be run.

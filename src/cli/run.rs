@@ -1,6 +1,6 @@
 //! `stormglass run`: simulates a model, prints a page or JSON, and writes the files of the result.
 
-use crate::args::{Format, Output, Threads, Values, input_file};
+use crate::args::{Format, Output, Values, input_file};
 use crate::exit::Exit;
 use crate::files::{folder_of, save, save_and};
 use crate::program::program;
@@ -31,9 +31,6 @@ pub(crate) struct RunArgs {
 
     #[command(flatten)]
     request: RunRequest,
-
-    #[command(flatten)]
-    threads: Threads,
 
     #[command(flatten)]
     output: Output,
@@ -73,7 +70,7 @@ pub(crate) fn run(args: RunArgs) -> Result<Exit, Exit> {
         replay.run = request;
         replay.until = until;
         replay.replication = args.replication.unwrap_or(replay.replication);
-        let answer = work::ask(&project, replay, None)?;
+        let answer = work::ask(&project, replay)?;
         terminal::print(&answer.result.page(&terminal::style()));
         return Ok(Exit::after(&answer));
     }
@@ -82,7 +79,7 @@ pub(crate) fn run(args: RunArgs) -> Result<Exit, Exit> {
     }
     let job = work::prepare(&project, request)?;
     let out_dir = args.output.open(&job)?;
-    let answer = work::answer(job, args.threads.threads)?;
+    let answer = work::answer(job)?;
     let out_dir = out_dir.map(|planned| folder_of(&answer, &planned));
     let record = answer.result.record();
     let folder = out_dir.as_ref().map(|out_dir| {
@@ -141,7 +138,7 @@ fn all_scenarios(project: Project, args: &RunArgs) -> Result<Exit, Exit> {
     (request.seed, request.replications) = (run.seed, run.replications);
     request.as_assumed = run.as_assumed;
     let project = project.with_sets(run.sets());
-    args.output.deliver(&project, request, args.threads.threads)
+    args.output.deliver(&project, request)
 }
 
 fn verdict(fail_on: Option<FailOn>, answer: &Answer<RunResult>) -> Exit {

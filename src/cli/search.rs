@@ -1,6 +1,6 @@
-//! The command of a search: the flags of its request, and the file, its changes, the threads and the output.
+//! The command of a search: the flags of its request, and the file, its changes and the output.
 
-use crate::args::{Output, Threads, Values, input_file};
+use crate::args::{Output, Values, input_file};
 use crate::exit::Exit;
 use api::disk::Saved;
 use api::{Project, Question};
@@ -21,17 +21,14 @@ pub(crate) struct Search<Q: Args, C: Args = Values> {
     changes: C,
 
     #[command(flatten)]
-    threads: Threads,
-
-    #[command(flatten)]
     output: Output,
 }
 
 impl<Q: Args + Question<Result: Saved + Send + 'static>, C: Args> Search<Q, C> {
     /// Reads the file with `open`, searches, prints and saves the result.
     pub(crate) fn run(self, open: fn(&C, &Path) -> Project) -> Result<Exit, Exit> {
-        let (project, threads) = (open(&self.changes, &self.file), self.threads.threads);
-        self.output.deliver(&project, self.request, threads)
+        let project = open(&self.changes, &self.file);
+        self.output.deliver(&project, self.request)
     }
 }
 

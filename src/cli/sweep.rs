@@ -1,7 +1,7 @@
 //! `stormglass sweep`: runs every combination of an experiment, keeps each as soon as it is finished, and writes the
 //! tables.
 
-use crate::args::{Format, Threads, Values, input_file, print_latex};
+use crate::args::{Format, Values, input_file, print_latex};
 use crate::exit::Exit;
 use crate::files::{folder_of, open, save};
 use crate::host::Dask;
@@ -43,9 +43,6 @@ pub(crate) struct SweepArgs {
     #[arg(long)]
     dry_run: bool,
 
-    #[command(flatten)]
-    threads: Threads,
-
     /// Folder for the tables and the finished cells [default: output/EXPERIMENT].
     #[arg(long, value_name = "DIR")]
     out: Option<PathBuf>,
@@ -86,32 +83,25 @@ pub(crate) fn sweep(mut args: SweepArgs) -> Result<Exit, Exit> {
     let shard = shard.map_err(Exit::bad_input)?;
     let dask = args.dask.as_deref().map(Dask::at).transpose()?;
     let project = args.values.experiment(&args.file).with_program(program());
-    let planned = plan(&args, &project)?;
+    let planned = plan(&project)?;
     let (destination, out) = (planned.destination(), args.out.as_deref());
     if args.dry_run {
         return dry_run(&args, &planned, &destination.path::<SweepResult>(out));
     }
     if let Some((shard, of)) = shard {
-        return run_shard(
-            &args,
-            &planned,
-            &destination.path::<SweepResult>(out),
-            shard,
-            of,
-        );
+        return run_shard(&planned, &destination.path::<SweepResult>(out), shard, of);
     }
     let out_dir = open::<SweepResult>(&destination, out)?;
     let store = CellStore::new(out_dir.folder());
     note_reuse(&planned, &store, args.format);
-    let answer = run_cells(&args, |progress| {
+    let answer = run_cells(|progress| {
         if let Some(dask) = dask {
             let batches = planned.batches(&project, Arc::new(store.clone()))?;
             dask.run(batches, progress)?;
         }
         planned.run(|_| true, &store, progress)
     })?;
-    let pool = work::pool(args.threads.threads)?;
-    let exit = pool.install(|| finish(&answer, &out_dir, args.format))?;
+    let exit = finish(&answer, &out_dir, args.format)?;
     Ok(if answer.stopped {
         Exit::Interrupted(None)
     } else {
@@ -143,10 +133,10 @@ fn note_reuse(planned: &PlannedSweep, store: &CellStore, format: Format) {
     }
 }
 
-fn plan(args: &SweepArgs, project: &Project) -> Result<PlannedSweep, Exit> {
-    let (pool, progress) = (work::pool(args.threads.threads)?, Progress::new());
+fn plan(project: &Project) -> Result<PlannedSweep, Exit> {
+    let progress = Progress::new();
     let plan = || PlannedSweep::new(project, &progress);
-    let planned = with_progress(&progress, "checked", || pool.install(plan))?;
+    let planned = with_progress(&progress, "checked", plan)?;
     warn(&planned.warnings);
     planned.real_code.iter().for_each(|sentence| note(sentence));
     Ok(planned)
@@ -154,16 +144,8 @@ fn plan(args: &SweepArgs, project: &Project) -> Result<PlannedSweep, Exit> {
 
 /// Whether all figures are precise enough is decided when the shards are merged: a task that has done its work has not
 /// failed.
-fn run_shard(
-    args: &SweepArgs,
-    planned: &PlannedSweep,
-    folder: &Path,
-    shard: u32,
-    of: u32,
-) -> Result<Exit, Exit> {
-    let mut answer = run_cells(args, |progress| {
-        planned.run_shard(folder, shard, of, progress)
-    })?;
+fn run_shard(planned: &PlannedSweep, folder: &Path, shard: u32, of: u32) -> Result<Exit, Exit> {
+    let mut answer = run_cells(|progress| planned.run_shard(folder, shard, of, progress))?;
     let done = answer.result.outline();
     if answer.stopped {
         return Ok(Exit::Interrupted(done.stopped.clone()));
@@ -182,10 +164,9 @@ fn run_shard(
 }
 
 fn run_cells(
-    args: &SweepArgs,
-    run: impl FnOnce(&Progress) -> Result<Answer<SweepResult>, api::Error> + Send,
+    run: impl FnOnce(&Progress) -> Result<Answer<SweepResult>, api::Error>,
 ) -> Result<Answer<SweepResult>, Exit> {
-    work::run(args.threads.threads, run)?.map_err(|error| match error.kind {
+    work::watched(run)?.map_err(|error| match error.kind {
         ErrorKind::Stopped => Exit::Interrupted(Some(
             "stopped before a cell was finished; run the same command to start again".to_owned(),
         )),
@@ -221,7 +202,7 @@ fn dry_run(args: &SweepArgs, planned: &PlannedSweep, folder: &Path) -> Result<Ex
         terminal::print_json(&with_plugins(plan, &values.by_path.plugins));
         return Ok(Exit::Done);
     }
-    let threads = work::pool(args.threads.threads)?.current_num_threads();
+    let threads = rayon::current_num_threads();
     let left = planned.remaining(&CellStore::new(folder), &Progress::new());
     let outline = planned.outline();
     terminal::print(&format!(

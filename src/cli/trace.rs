@@ -30,5 +30,5 @@ pub(crate) struct TraceArgs {
 /// Reads the model, follows the requests, prints and saves their traces.
 pub(crate) fn trace(args: TraceArgs) -> Result<Exit, Exit> {
     let project = args.values.project(&args.file);
-    args.output.deliver(&project, args.request, Some(1))
+    args.output.deliver(&project, args.request)
 }

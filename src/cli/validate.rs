@@ -60,7 +60,7 @@ pub(crate) fn validate(args: ValidateArgs) -> Result<Exit, Exit> {
             ));
         }
     };
-    let answer = work::ask(&project, args.request, None)?;
+    let answer = work::ask(&project, args.request)?;
     let found = &answer.result;
     if args.format == Format::Markdown && args.model.is_none() {
         terminal::print(INTRODUCTION);

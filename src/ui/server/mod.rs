@@ -49,11 +49,13 @@ pub struct Server {
     project: Project,
     cache: ReplicationCache,
     files: ModelFiles,
+    /// The threads that answer one question.
+    threads: usize,
 }
 
 impl Server {
     /// Listens on a port of 127.0.0.1; 0 is any free one. It can read only the folder of the model, and without a model
-    /// no file at all. A model that is not there starts blank.
+    /// no file at all. A model that is not there starts blank. Each question gets as many threads as the current rayon pool has.
     ///
     /// # Errors
     /// The model cannot be read, or the port is taken.
@@ -79,6 +81,7 @@ impl Server {
             project,
             cache: ReplicationCache::default(),
             files,
+            threads: rayon::current_num_threads(),
         })
     }
 
@@ -201,7 +204,8 @@ impl Server {
 
     /// On threads of its own, so that a quick question does not wait for a search.
     fn answer(&self, message: &str, progress: &Progress) -> String {
-        match rayon::ThreadPoolBuilder::new().stack_size(STACK).build() {
+        let pool = rayon::ThreadPoolBuilder::new().num_threads(self.threads);
+        match pool.stack_size(STACK).build() {
             Ok(pool) => pool.install(|| self.project.ask_json(message, progress)),
             Err(error) => failure("system", format!("cannot start threads: {error}")).to_string(),
         }

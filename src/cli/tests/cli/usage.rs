@@ -66,6 +66,24 @@ fn help() {
 }
 
 #[test]
+fn every_command_that_can_use_several_threads_takes_their_number() {
+    let mut without_flag = Vec::new();
+    for command in commands() {
+        let (help, _) = stormglass(Path::new("."), &format!("{command} --help"), 0);
+        if !help.contains("--threads <N>") {
+            without_flag.push(command);
+            continue;
+        }
+        let (_, error) = stormglass(Path::new("."), &format!("{command} --threads 0"), 2);
+        assert!(error.contains("1..=65535"), "{command}: {error}");
+    }
+    assert_eq!(
+        without_flag,
+        ["new", "trace", "schema", "completions", "man"]
+    );
+}
+
+#[test]
 fn a_run_prints_a_page_and_writes_its_files() {
     let dir = with_model();
     let (page, errors) = stormglass(dir.path(), "run tiny.yaml --replications 3", 0);

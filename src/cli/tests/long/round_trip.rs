@@ -173,7 +173,7 @@ fn compare(dir: &Path, arguments: &str, sets: &[String]) -> Value {
 fn ask(dir: &Path, line: &str, sets: &[String]) -> Value {
     let mut command = command(dir, &format!("{line} --format json"));
     command.args(sets.iter().flat_map(|set| ["--set", set]));
-    // The models run in parallel, and `import` has no `--threads`.
+    // The models run in parallel.
     command.env("RAYON_NUM_THREADS", "1");
     serde_json::from_str(&finish(command, 0).0).unwrap()
 }
