@@ -36,6 +36,9 @@ pub(super) struct Client {
 pub(super) enum Failure {
     /// A shorter range of time may succeed.
     TooLarge(String),
+    /// The query is wrong or exceeds a limit. Servers give the same status for both, and their reasons quote the user's
+    /// selector, so only asking for a shorter range tells them apart.
+    Refused(String),
     /// A later attempt may succeed, after this pause if the server names one.
     Passing(String, Option<Duration>),
     Lasting(String),
@@ -50,7 +53,10 @@ struct Refusal {
 
 impl Failure {
     pub(super) fn text(self) -> String {
-        let (Self::TooLarge(text) | Self::Passing(text, _) | Self::Lasting(text)) = self;
+        let (Self::TooLarge(text)
+        | Self::Refused(text)
+        | Self::Passing(text, _)
+        | Self::Lasting(text)) = self;
         text
     }
 }
@@ -243,12 +249,9 @@ impl Client {
             "it responds with status {status}{}{error:.600}",
             if error.is_empty() { "" } else { ": " }
         );
-        let is_too_large = error_type == "timeout"
-            || ["too many", "exceed", "limit", "-search.max"]
-                .iter()
-                .any(|it| error.contains(it));
         Err(match status {
-            400 | 422 | 503 if is_too_large => Failure::TooLarge(said),
+            // VictoriaMetrics repeats the status as the type.
+            503 if matches!(&*error_type, "timeout" | "503") => Failure::TooLarge(said),
             413 | 504 => Failure::TooLarge(said),
             429 | 500..=599 => Failure::Passing(
                 said,
@@ -269,7 +272,7 @@ impl Client {
                 "{said}, which leads elsewhere. Give the address that has the API"
             )),
             400 | 422 if !error.is_empty() => {
-                Failure::Lasting(format!("{said}. Check `--selector`"))
+                Failure::Refused(format!("{said}. Check `--selector`"))
             }
             _ => Failure::Lasting(format!(
                 "{said}, and not as the API of Prometheus. Give the address before `/api/v1`"
@@ -284,7 +287,7 @@ impl Client {
     }
 }
 
-/// VictoriaMetrics quotes the query, and parts of it, before its reason. Their words say nothing about that reason.
+/// VictoriaMetrics quotes the query, and parts of it, before its reason, which would then be cut off.
 fn without_quotations(error: &str) -> String {
     let error = error.replace("\\\"", "'");
     let quotes = error.matches('"').count();
@@ -301,7 +304,7 @@ fn without_quotations(error: &str) -> String {
 fn unanswered(error: ureq::Error) -> Failure {
     use io::ErrorKind::{BrokenPipe, ConnectionAborted, ConnectionReset, UnexpectedEof};
     let text = error.to_string();
-    match error {
+    match &error {
         ureq::Error::Timeout(ureq::Timeout::Connect | ureq::Timeout::Resolve) => {
             Failure::Passing(text, None)
         }
@@ -316,9 +319,22 @@ fn unanswered(error: ureq::Error) -> Failure {
         {
             Failure::Passing(text, None)
         }
-        _ if text.contains("certificate") => {
+        _ if is_about_certificate(&error) => {
             Failure::Lasting(format!("{text}. For a private CA, set {VARIABLES}CA_FILE"))
         }
         _ => Failure::Lasting(format!("{text}. Check the address")),
     }
+}
+
+fn is_about_certificate(error: &ureq::Error) -> bool {
+    let of_tls = match error {
+        ureq::Error::Rustls(error) => Some(error),
+        ureq::Error::Io(error) => error.get_ref().and_then(|inner| inner.downcast_ref()),
+        _ => None,
+    };
+    // The platform's verifier reports a system without any root certificate as a general error.
+    matches!(
+        of_tls,
+        Some(rustls::Error::InvalidCertificate(_) | rustls::Error::General(_))
+    )
 }

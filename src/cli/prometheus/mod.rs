@@ -393,7 +393,7 @@ impl Asking {
             &parameters(query, start, start + (points - 1) * step, step),
         ) {
             Ok(answer) => to(answer),
-            Err(Failure::TooLarge(_)) if points > 1 => {
+            Err(Failure::TooLarge(_) | Failure::Refused(_)) if points > 1 => {
                 let half = points / 2;
                 self.range(query, start, step, half, to)?;
                 self.range(query, start + half * step, step, points - half, to)

@@ -181,6 +181,28 @@ fn a_limit_that_is_named_after_the_query_is_recognised_and_shown() {
     }
 }
 
+/// As Prometheus 2.42 refuses.
+#[test]
+fn the_words_of_a_wrong_selector_do_not_change_the_advice() {
+    let advice = |pattern: &'static str| {
+        let (address, _) = serve(move |head, _| {
+            if !head.contains("query_range") {
+                return api(head);
+            }
+            let error = format!("1:42: parse error: missing closing ): `^(?:{pattern})$`");
+            let refusal = json!({"errorType": "bad_data", "error": error});
+            ("400 Bad Request".into(), refusal.to_string())
+        });
+        let line = format!("import {address} {RANGE} --selector job=~\"{pattern}\"");
+        let (_, error) = stormglass(folder(&[]).path(), &line, 2);
+        let (_, advice) = error.rsplit_once(pattern).unwrap();
+        Vec::from_iter(advice.split_whitespace()).join(" ")
+    };
+    for pattern in ["web(", "rate-limit(", "exceeded("] {
+        assert_eq!(advice(pattern), ")$`. Check `--selector`");
+    }
+}
+
 #[test]
 fn a_server_that_has_scraped_for_two_minutes_gives_its_rate() {
     const FIRST: u64 = 1_700_003_480;
