@@ -14,11 +14,13 @@ use study::{BOTTLENECK, CAPACITY, Limits, Load, Progress, Unit, WIDE_RANGE, shel
 const COMMENT: &str = "# Its capacity as imported, which other commands read: ";
 /// Loads within this share of each other are the same, as a model's rates have three digits.
 const ROUNDING: f64 = 0.01;
+/// A range begins at 0 if the system was only seen overloaded. A load test needs some requests per second.
+const MIN_TESTED_LOAD: f64 = 1.0;
 
 /// What recordings show of a capacity, beyond the values of the model. Loads are in requests per second.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub(crate) struct Evidence {
-    /// The highest load that the system carried.
+    /// The most successful requests per second that the system kept up.
     pub(crate) carried: f64,
     /// The lowest load above that which overloaded it.
     pub(crate) overload: Option<f64>,
@@ -207,7 +209,8 @@ impl CapacityRange {
                 return format!("the model does not explain the overload at {}: import CPU metrics of that test, and state the cores with `--set`", rate(overload));
             }
             // A test that starts far above the capacity would only do harm.
-            let load = (self.low * self.high).sqrt().min(WIDE_RANGE * self.low);
+            let low = self.low.max(MIN_TESTED_LOAD.min(self.high));
+            let load = (low * self.high).sqrt().min(WIDE_RANGE * low);
             let load = format!("{}/s", rounded(load));
             let export = shell_line(["stormglass", "export", model, "--k6", "--load", &load]);
             format!("to narrow the range, import load tests up to overload, starting with `{export} | k6 run --out csv=load.csv -`")

@@ -26,7 +26,7 @@ pub use export::{Change, Exported, Exporter, FileReader};
 pub use metrics::{Catalog, Description, MetricQuery, NamedMetric, Redaction};
 pub use system::routes::path_template;
 pub use system::{Gap, GapKind, MetricUse, MetricsAccount, Question, RecordedUse, UsedResource};
-pub use system::{LoadStep, LoadSteps, Measured, Note, Pace, StepRequests, Unreadable};
+pub use system::{LoadStep, LoadSteps, Measured, Note, Pace, StepRequests, Successes, Unreadable};
 
 use config::{Configuration, NOTHING_KNOWN, ParseError};
 use input::Content;
@@ -66,8 +66,8 @@ pub struct Findings {
     pub measured_names: BTreeMap<usize, String>,
     /// Why there are traces, and nothing is measured.
     pub why_unmeasured: Option<&'static str>,
-    /// The successful requests per second that traces or metrics have counted.
-    pub throughput: f64,
+    /// The successful requests in traces or metrics.
+    pub successes: Successes,
 }
 
 /// What the user has said, and the files cannot provide.
@@ -250,7 +250,7 @@ fn model_of(
         );
         return Err(Unreadable::of("--alias", message));
     }
-    findings.throughput = system.recorded_throughput();
+    findings.successes = system.recorded_successes();
     load_tests::add_kinds(&mut system);
     load_tests::add_traced(&mut system);
     steps.steps = std::mem::take(&mut system.steps);

@@ -301,8 +301,13 @@ impl Steps {
             let [below, above] = [&pair[0], &pair[1]];
             !below.is_overload
                 && above.is_overload
-                && above.measured.rate() < 1.5 * below.measured.rate()
+                && above.measured.rate() < 1.5 * below.measured.throughput()
         })
+    }
+
+    /// Whether any request succeeded. Otherwise they say nothing of the time that one takes.
+    pub(crate) fn has_successes(&self) -> bool {
+        self.all.iter().any(|step| step.measured.throughput() > 0.0)
     }
 
     /// Whether they show more than the one load of the traces.

@@ -18,7 +18,7 @@ pub(super) fn bound_guesses(system: &mut System) {
             .iter()
             .filter(|step| has_mostly_succeeded(step)),
     );
-    let Some(highest_rate) = steps.iter().map(|step| step.rate()).reduce(f64::max) else {
+    let Some(highest_rate) = steps.iter().map(|step| step.throughput()).reduce(f64::max) else {
         return;
     };
     let shortest_ns = steps.iter().filter_map(|step| mean_ns(step));

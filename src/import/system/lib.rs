@@ -38,7 +38,7 @@ pub use ledger::Weight;
 pub(crate) use load::Load;
 pub use load::{CALLERS_LIMIT, CallLimit, CpuShare, IDLE};
 pub(crate) use load_step::TracedArrivals;
-pub use load_step::{LoadStep, LoadSteps, Pace, StepRequests};
+pub use load_step::{LoadStep, LoadSteps, Pace, StepRequests, Successes};
 pub use notes::{ABANDONED, ParseError, said};
 pub use notes::{Note, Question, Unreadable};
 pub use occupancy::InUse;

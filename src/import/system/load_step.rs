@@ -99,22 +99,53 @@ impl LoadStep {
     pub fn rate(&self) -> f64 {
         self.requests.iter().map(|kind| kind.count).sum::<f64>() / self.seconds
     }
+
+    /// Successful requests per second. Only these show what the system can carry, as a failure may cost it nothing.
+    pub fn throughput(&self) -> f64 {
+        let succeeded = self.requests.iter().map(|kind| kind.count - kind.failed);
+        succeeded.sum::<f64>().max(0.0) / self.seconds
+    }
+}
+
+/// The successful requests from outside in traces or metrics. Both values are 0 without either.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Successes {
+    /// How many were counted per second. There may have been more.
+    pub per_second: f64,
+    /// Their share of all requests.
+    pub share: f64,
 }
 
 /// In a shorter recording, requests may have come in a burst that the system could not sustain.
 const MIN_SECONDS: f64 = 5.0;
 
 impl System {
-    /// The successful requests per second from outside that traces or metrics have counted. There may have been more.
-    pub fn recorded_throughput(&mut self) -> f64 {
-        if !self.measured.is_empty() && self.traced.seconds >= MIN_SECONDS {
-            let succeeded = self.measured.iter().map(|it| it.requests - it.failed);
-            return succeeded.sum::<usize>() as f64 / self.traced.seconds;
+    pub fn recorded_successes(&mut self) -> Successes {
+        if self.measured.is_empty() && !self.is_timed {
+            return Successes::default();
         }
-        let recorded = self.workloads.iter().map(|workload| &workload.rate);
-        let recorded = recorded.filter(|rate| matches!(rate.origin, Origin::Measured(_)));
-        let rate: f64 = recorded.map(|rate| rate.value.mean()).sum();
-        // At worst, each request passes all steps that fail.
+        let requests: usize = self.measured.iter().map(|it| it.requests).sum();
+        let failed: usize = self.measured.iter().map(|it| it.failed).sum();
+        let succeeded = (requests - failed) as f64;
+        let share = if requests > 0 {
+            succeeded / requests as f64
+        } else {
+            self.least_share_of_successes()
+        };
+        let per_second = if requests > 0 && self.traced.seconds >= MIN_SECONDS {
+            succeeded / self.traced.seconds
+        } else if self.is_timed {
+            let rates = self.workloads.iter().map(|workload| &workload.rate);
+            let recorded = rates.filter(|rate| matches!(rate.origin, Origin::Measured(_)));
+            share * recorded.map(|rate| rate.value.mean()).sum::<f64>()
+        } else {
+            0.0
+        };
+        Successes { per_second, share }
+    }
+
+    /// At worst, each request passes all steps that fail.
+    fn least_share_of_successes(&mut self) -> f64 {
         let mut succeeding = 1.0;
         for endpoint in self.services.iter_mut().flat_map(|it| &mut it.endpoints) {
             Step::walk(&mut endpoint.steps, &mut |step| {
@@ -123,10 +154,6 @@ impl System {
                 }
             });
         }
-        if self.is_timed {
-            rate * succeeding
-        } else {
-            0.0
-        }
+        succeeding
     }
 }

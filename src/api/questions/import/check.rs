@@ -7,7 +7,7 @@ use crate::measured::{ENOUGH, Step, Steps, TOLERANCE, Traced};
 use crate::range::{CapacityRange, Evidence};
 use crate::{Agreement, Style};
 use clock::Duration;
-use import::{GapKind, MetricsAccount, RecordedUse, least_work};
+use import::{GapKind, MetricsAccount, RecordedUse, Successes, least_work};
 use model::{Alternatives, Loaded, Model, Set, Template, Warmup};
 use report::{rate, resource};
 use schemars::JsonSchema;
@@ -130,9 +130,10 @@ impl SelfCheck {
         &mut self,
         model: &Model,
         in_use: &[RecordedUse],
+        steps: &Steps,
         progress: &Progress,
     ) {
-        let is_timed = self.has_traces || self.has_steps || !in_use.is_empty();
+        let is_timed = self.has_traces || steps.has_successes() || !in_use.is_empty();
         let Some(limit) = is_timed.then(|| first_limit(model, progress)).flatten() else {
             return;
         };
@@ -150,21 +151,21 @@ impl SelfCheck {
         });
     }
 
-    /// What the recordings show of the capacity; `None` if nothing has timed the model. `throughput` is that which
-    /// traces or metrics have counted.
+    /// What the recordings show of the capacity; `None` if nothing has timed the model.
     pub(super) fn evidence(
         &mut self,
         model: &Model,
         steps: &Steps,
-        throughput: f64,
+        successes: Successes,
     ) -> Option<Evidence> {
         let capacity = self.capacity.as_ref()?.load;
         // `--rate` may be a load that the system has never had.
         let own = Load::of(model, None).ok()?.own().min(capacity);
         let (carried, overloads): (Vec<&Step>, Vec<&Step>) =
             steps.all.iter().partition(|step| step.is_carried());
-        let carried = carried.iter().map(|step| step.measured.rate());
-        let carried = carried.reduce(f64::max).unwrap_or(own.max(throughput));
+        let recorded = successes.per_second.max(successes.share * own);
+        let carried = carried.iter().map(|step| step.measured.throughput());
+        let carried = carried.reduce(f64::max).unwrap_or(recorded);
         let overloads = overloads.iter().map(|step| step.measured.rate());
         self.unexplained_load = (carried > (1.0 + TOLERANCE) * capacity).then_some(carried);
         Some(Evidence {

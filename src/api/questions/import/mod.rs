@@ -240,7 +240,7 @@ impl Question for ImportRequest {
             questions: asked,
             measured_names,
             why_unmeasured,
-            throughput,
+            successes,
         } = findings;
         let Imported {
             mut model,
@@ -297,8 +297,8 @@ impl Question for ImportRequest {
             progress.begin_open_part("finding the range of its capacity (step 2 of 3)");
             let mut template = template_of(&model).map_err(invalid)?;
             let mut loaded = template.loaded(&[]).map_err(invalid)?;
-            check.add_occupancy(&loaded.model, &in_use, progress);
-            let evidence = check.evidence(&loaded.model, &steps, throughput);
+            check.add_occupancy(&loaded.model, &in_use, &steps, progress);
+            let evidence = check.evidence(&loaded.model, &steps, successes);
             let work = evidence
                 .filter(|_| !is_work_stated)
                 .and_then(|evidence| check.tested_work(&loaded, evidence));

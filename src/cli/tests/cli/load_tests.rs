@@ -1,6 +1,7 @@
 //! Load tests as measurements: for `validate`, `fit` and `import`. The system is computed here, request by request.
 
 use crate::support::{capacity_range, folder, stormglass};
+use serde_json::{Value, json};
 use std::fmt::Write;
 use std::fs;
 
@@ -287,4 +288,75 @@ fn traces_of_two_loads_are_steps() {
     );
     // 600 requests in 60 s and 15 s: the hour between them does not count.
     assert!(model.contains("rate: 8.0"), "{model}");
+}
+
+const COMPOSE: &str = "services: {web: {build: ., ports: ['80:80']}}";
+
+/// Half a minute at 90/s in each format, in which so many of ten requests fail at once.
+fn tests_with_failures(of_ten: u32) -> [(&'static str, String); 4] {
+    let mut jmeter = "timeStamp,elapsed,label,responseCode,success\n".to_owned();
+    for at in 0..2_700_u32 {
+        let outcome = if at % 10 < of_ten { "404,false" } else { "200,true" };
+        let start = 1.7e12 + f64::from(at) / 0.09;
+        writeln!(jmeter, "{start:.0},10,page,{outcome}").unwrap();
+    }
+    let mut history = "Timestamp,User Count,Type,Name,Total Request Count,Total Failure Count,\
+                       Total Average Response Time,Total Min Response Time\n"
+        .to_owned();
+    for second in 1..=30 {
+        let time = 1_700_000_000 + second;
+        let (count, failed) = (90 * second, 9 * of_ten * second);
+        writeln!(history, "{time},50,,Aggregated,{count},{failed},10,10").unwrap();
+    }
+    let failed = 270 * of_ten;
+    let stats = format!(
+        "Type,Name,Request Count,Failure Count,Average Response Time,Min Response Time,Requests/s\n\
+         GET,/page,2700,{failed},10,10,90\n"
+    );
+    let k6 = json!({"metrics": {
+        "http_reqs": {"count": 2700, "rate": 90},
+        "http_req_failed": {"passes": failed},
+        "http_req_duration": {"avg": 10},
+    }});
+    [
+        ("test.jtl", jmeter),
+        ("test_stats_history.csv", history),
+        ("test_stats.csv", stats),
+        ("summary.json", k6.to_string()),
+    ]
+}
+
+#[test]
+fn a_test_in_which_all_requests_failed_shows_no_capacity() {
+    for (name, test) in tests_with_failures(10) {
+        let dir = folder(&[("compose.yaml", COMPOSE), (name, &test)]);
+        let line = format!("import compose.yaml {name} --format json");
+        let imported: Value = serde_json::from_str(&stormglass(dir.path(), &line, 0).0).unwrap();
+        assert_eq!(imported["assumptions"], Value::Null, "{name}");
+        assert_eq!(imported["check"]["capacity"], Value::Null, "{name}");
+    }
+}
+
+/// The requests per second that the import of these files takes the system to have carried.
+fn carried_load(files: &[(&str, &str)], flags: &str) -> f64 {
+    let (model, _) = stormglass(folder(files).path(), &format!("import . {flags}"), 0);
+    let (_, rest) = model.split_once("\"carried\":").expect(&model);
+    rest.split(',').next().unwrap().parse().unwrap()
+}
+
+#[test]
+fn only_the_successful_requests_of_a_test_were_carried() {
+    let [(name, test), ..] = tests_with_failures(6);
+    let carried = carried_load(&[("compose.yaml", COMPOSE), (name, &test)], "");
+    assert!((carried - 0.4 * 90.0).abs() < 0.5, "{carried}");
+}
+
+#[test]
+fn only_the_successful_requests_of_traces_were_carried() {
+    let mut spans: Vec<Value> = serde_json::from_str(&traces()).unwrap();
+    for span in spans.iter_mut().step_by(2) {
+        span["tags"] = json!({"http.status_code": "500", "error": "true"});
+    }
+    let carried = carried_load(&[("spans.json", &json!(spans).to_string())], "--rate 5/s");
+    assert!((carried - 2.5).abs() < 0.05, "{carried}");
 }
