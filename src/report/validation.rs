@@ -69,6 +69,22 @@ fn mark(agrees: bool) -> (&'static str, Tone) {
     (tone.sign(), tone)
 }
 
+/// How many figures disagree, and the one that is furthest off; `None` if all agree.
+pub fn disagreement(comparisons: &[CheckedFigure]) -> Option<String> {
+    let out = Vec::from_iter(comparisons.iter().filter(|c| !c.agrees()));
+    let distance = |figure: &CheckedFigure| figure.error().map_or(f64::INFINITY, f64::abs);
+    let worst = out
+        .iter()
+        .max_by(|a, b| distance(a).total_cmp(&distance(b)))?;
+    let [measured, simulated, _] = cells(worst);
+    Some(format!(
+        "{} of {} metrics disagree; {}: {measured} measured, {simulated} in the model",
+        out.len(),
+        comparisons.len(),
+        worst.known.what
+    ))
+}
+
 /// The number of figures that agree, and the errors.
 fn headline(comparisons: &[CheckedFigure]) -> String {
     let agree = comparisons.iter().filter(|c| c.agrees()).count();

@@ -1,6 +1,6 @@
 //! How well a model agrees with traces: the latencies and failures of each kind of request.
 
-use super::{QUANTILES, Quantile, TAIL_PROBABILITY, TOLERANCE, Traced};
+use super::{QUANTILES, Quantile, REQUESTS, Steps, TAIL_PROBABILITY, TOLERANCE, Traced};
 use crate::{Render, Style};
 use model::Model;
 use report::validation::REPEATED_INPUT;
@@ -115,6 +115,21 @@ impl Agreement {
             }
         }
         Ok(agreement)
+    }
+
+    /// Adds the figures of steps of load. The clients of the `model` give up when those of the steps did ([`Steps::sets`]).
+    pub(crate) fn add_steps(
+        &mut self,
+        model: &Model,
+        steps: &Steps,
+        progress: &Progress,
+    ) -> Result<(), StudyError> {
+        let all = steps.all.iter();
+        let loads = Vec::from_iter(all.map(|step| step.load(model, REQUESTS, "step")));
+        for (figures, _) in study::fit::compare(model, &loads, progress)? {
+            self.figures.extend(figures);
+        }
+        Ok(())
     }
 
     /// Compares a run with intervals whose ends are each wrong with the probability `tail`.

@@ -43,15 +43,14 @@ pub(crate) fn measurements(
     files: &[PathBuf],
 ) -> Result<(Vec<Traced>, Steps), Error> {
     let (imported, findings) = read(project, files, &Default::default())?;
-    let mut found = findings.steps;
-    found.steps.retain(|step| !step.is_traced);
-    let has_tests = !found.steps.is_empty() || !found.notes.is_empty();
+    let found = findings.steps;
+    let has_tests = found.steps.iter().any(|step| !step.is_traced) || !found.notes.is_empty();
     let measured = match imported {
         Err(_) if has_tests => Vec::new(),
         imported => imported?.measured,
     };
     let traced = of_workloads(model, &measured, &findings.measured_names);
-    let mut steps = Steps::of(model, found);
+    let mut steps = Steps::untraced(model, found);
     if let Some(why) = findings.why_unmeasured {
         steps
             .notes

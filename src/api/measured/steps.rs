@@ -55,6 +55,12 @@ impl Step {
 }
 
 impl Steps {
+    /// Those that a model is validated against. Traces are compared as a whole instead.
+    pub(crate) fn untraced(model: &Model, mut found: LoadSteps) -> Self {
+        found.steps.retain(|step| !step.is_traced);
+        Self::of(model, found)
+    }
+
     pub fn of(model: &Model, found: LoadSteps) -> Self {
         let notes = found.notes.into_iter().map(|note| (note.about, note.text));
         let mut steps = Self {

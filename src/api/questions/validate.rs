@@ -1,6 +1,6 @@
 //! Simulated figures beside what theory, real servers or a user's own traces say.
 
-use crate::measured::{REQUESTS, measurements};
+use crate::measured::measurements;
 use crate::request::request;
 use crate::values::split_outside_brackets;
 use crate::{Agreement, Answer, Error, ErrorKind, Job, Project, Question};
@@ -109,19 +109,11 @@ impl Question for ValidateRequest {
         let tested = input.model(&project.sets_and(steps.sets(&model)))?.model;
         let real_code = crate::real_code::of([&model]);
         Ok(Job::unsaved(input.warnings(), move |progress| {
-            let loads = Vec::from_iter(
-                steps
-                    .all
-                    .iter()
-                    .map(|step| step.load(&model, REQUESTS, "step")),
-            );
             let mut found = Agreement::default();
             if !traced.is_empty() {
                 found = Agreement::of(model, &traced, progress)?;
             }
-            for (figures, _) in study::fit::compare(&tested, &loads, progress)? {
-                found.figures.extend(figures);
-            }
+            found.add_steps(&tested, &steps, progress)?;
             found.undecided.extend(steps.lines());
             if found.figures.is_empty() && !progress.is_stopped() {
                 let files = if traced.is_empty() { "steps" } else { "traces" };

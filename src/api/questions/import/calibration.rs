@@ -1,7 +1,7 @@
 //! Fits the assumed values of an imported model to some steps of load, and judges it by the others.
 
+use crate::Style;
 use crate::measured::{REQUESTS, Step, Steps, TOLERANCE};
-use crate::{Agreement, Style};
 use model::{Alternatives, Assumption, Loaded, Model, Set, Template};
 use report::rounded_percent;
 use schemars::JsonSchema;
@@ -72,14 +72,14 @@ pub struct CalibrationErrors {
 type Compared = Vec<(Vec<CheckedFigure>, u64)>;
 
 impl Calibration {
-    /// Changes the `text` of a model, unless that makes it worse. Also returns its figures at all steps.
+    /// Changes the `text` of a model, unless that makes it worse.
     pub(super) fn of(
         text: &mut String,
         template: &Template,
         loaded: &Loaded,
         steps: &mut Steps,
         progress: &Progress,
-    ) -> Result<(Self, Agreement), StudyError> {
+    ) -> Result<Self, StudyError> {
         let outside_ms = outside(&loaded.model, steps, progress)?;
         for step in steps
             .all
@@ -153,38 +153,23 @@ impl Calibration {
             it.missed_overloads
                 .extend(misses_overload(step, figures).then(|| step.title()));
         }
-        let figures = after
-            .iter()
-            .flat_map(|(figures, _)| figures.clone())
-            .collect();
-        Ok((
-            it,
-            Agreement {
-                figures,
-                ..Agreement::default()
-            },
-        ))
+        Ok(it)
     }
 
-    /// Why the model is not to be trusted.
-    pub(super) fn doubt(&self) -> Option<String> {
+    /// Whether the errors are so many or so large that the model's capacity is off, too.
+    pub(super) fn misses_capacity(&self) -> bool {
         let errors = [self.fitted, self.held_back].into_iter().flatten();
         let worst = errors.map(|errors| errors.model).fold(0.0, f64::max);
-        if let Some(step) = self.missed_overloads.first() {
-            return Some(format!(
-                "it stays healthy under a measured load that was too much ({step})"
-            ));
-        }
-        (self.is_off && worst > TOLERANCE).then(|| {
-            format!(
-                "its times are {} off those measured under load",
-                rounded_percent(worst)
-            )
-        })
+        !self.missed_overloads.is_empty() || self.is_off && worst > TOLERANCE
     }
 
-    /// A model that `has_gaps` gets no tick, however well it agrees.
-    pub(super) fn page(&self, has_gaps: bool, style: &Style) -> String {
+    /// `verdict` gives the mark, and `disagreement` its reason.
+    pub(super) fn page(
+        &self,
+        verdict: Option<bool>,
+        disagreement: Option<String>,
+        style: &Style,
+    ) -> String {
         let line = |what: &str, errors: Option<CalibrationErrors>, steps: &[String]| {
             let errors = errors.map(
                 |CalibrationErrors {
@@ -219,7 +204,8 @@ impl Calibration {
         } else {
             "fitted"
         };
-        let mut lines = vec![line(fitted, self.fitted, &self.fitted_steps)];
+        let mut lines = Vec::from_iter(disagreement);
+        lines.push(line(fitted, self.fitted, &self.fitted_steps));
         lines.push(match &self.held_back_steps[..] {
             [] => "no step is held back to judge it: that takes a load test with more steps".into(),
             steps => line("held back", self.held_back, steps),
@@ -237,11 +223,7 @@ impl Calibration {
                     .into()
             }
         };
-        let agrees = self.doubt().is_none();
-        if agrees && has_gaps {
-            return report::fit::summary(&title, None, &self.values, &lines, style);
-        }
-        report::fit::summary(&title, Some(agrees), &self.values, &lines, style)
+        report::fit::summary(&title, verdict, &self.values, &lines, style)
     }
 }
 

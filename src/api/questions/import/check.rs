@@ -37,7 +37,7 @@ const MIN_MISFIT: f64 = 1.25;
 pub struct SelfCheck {
     /// Whether there are traces of its requests.
     pub has_traces: bool,
-    /// Its figures beside theirs, or beside those of all steps of load; `None` without either, and if its runs are too long or failed.
+    /// Its figures beside those of traces and steps of load, as `validate` gives them; `None` without either, and if its runs are too long or failed.
     pub agreement: Option<Agreement>,
     /// Why its runs failed.
     pub failure: Option<String>,
@@ -63,12 +63,24 @@ pub struct SelfCheck {
     has_steps: bool,
     #[serde(skip)]
     is_small: bool,
+    /// Whether the agreement is of less than `validate` runs.
+    #[serde(skip)]
+    is_partial: bool,
     /// Why traces give nothing to compare with.
     #[serde(skip)]
     pub(super) why_unmeasured: Option<&'static str>,
     /// The load that the system has carried, if the model cannot.
     #[serde(skip)]
     unexplained_load: Option<f64>,
+}
+
+/// What a model is checked against.
+pub(super) struct Recordings<'a> {
+    pub(super) traced: &'a [Traced],
+    /// The steps that calibrate it, with those of the traces.
+    pub(super) steps: &'a mut Steps,
+    /// The steps as `validate` has them.
+    pub(super) untraced: &'a Steps,
 }
 
 impl SelfCheck {
@@ -78,9 +90,14 @@ impl SelfCheck {
         text: &mut String,
         template: &Template,
         loaded: &Loaded,
-        (traced, steps): (&[Traced], &mut Steps),
+        recordings: Recordings<'_>,
         progress: &Progress,
     ) -> Self {
+        let Recordings {
+            traced,
+            steps,
+            untraced,
+        } = recordings;
         let mut check = Self {
             has_traces: !traced.is_empty(),
             has_steps: steps.can_calibrate(),
@@ -88,12 +105,12 @@ impl SelfCheck {
             ..Self::default()
         };
         if check.has_steps {
-            match Calibration::of(text, template, loaded, steps, progress) {
-                Ok((found, figures)) => {
-                    (check.calibration, check.agreement) = (Some(found), Some(figures))
-                }
-                Err(error) => check.failure = Some(error.to_string()),
-            }
+            let checked =
+                Calibration::of(text, template, loaded, steps, progress).and_then(|found| {
+                    check.calibration = Some(found);
+                    check.validate(text, traced, untraced, progress)
+                });
+            check.failure = checked.err().map(|error| error.to_string());
             return check;
         }
         if !check.has_traces {
@@ -102,6 +119,7 @@ impl SelfCheck {
         match agreement(&loaded.model, traced, progress) {
             Ok((agreement, is_small)) => {
                 (check.agreement, check.is_small) = (agreement, is_small);
+                check.is_partial = !is_small || progress.is_stopped();
                 let own = check.agreement.as_ref();
                 let own = own.filter(|own| is_small && own.disagreeing() > 0);
                 if let Some((rival, found)) =
@@ -116,6 +134,42 @@ impl SelfCheck {
             Err(error) => check.failure = Some(error.to_string()),
         }
         check
+    }
+
+    /// Compares the calibrated model as `validate` does.
+    fn validate(
+        &mut self,
+        text: &str,
+        traced: &[Traced],
+        steps: &Steps,
+        progress: &Progress,
+    ) -> Result<(), StudyError> {
+        let read = |sets: &[Set]| model::read(text, "imported", &(), sets).map(|it| it.model);
+        let Ok(model) = read(&[]) else { return Ok(()) };
+        let Ok(tested) = read(&steps.sets(&model)) else {
+            return Ok(());
+        };
+        let (found, is_whole) = if traced.is_empty() {
+            (None, true)
+        } else {
+            agreement(&model, traced, progress)?
+        };
+        let mut found = found.unwrap_or_default();
+        found.add_steps(&tested, steps, progress)?;
+        self.agreement = Some(found);
+        self.is_partial = !is_whole || progress.is_stopped();
+        Ok(())
+    }
+
+    /// Whether the model passes `validate` with the same files; `None` if that is not known, or if it has gaps that no
+    /// comparison shows.
+    fn verdict(&self) -> Option<bool> {
+        if self.doubt_of_runs(false).is_some() {
+            return Some(false);
+        }
+        let has_gaps = self.metrics.as_ref().is_some_and(|it| !it.gaps.is_empty());
+        let is_compared = !self.agreement.as_ref()?.figures.is_empty();
+        (is_compared && !self.is_partial && !has_gaps).then_some(true)
     }
 
     /// Ranks the assumptions by their effect on latency, unless that takes too long.
@@ -204,7 +258,11 @@ impl SelfCheck {
     fn misfit(&self) -> f64 {
         let off = Vec::from_iter(self.occupancy.iter().filter(|used| !used.agrees));
         let has_failed = self.failure.is_some() || self.unexplained_load.is_some();
-        if off.is_empty() && !has_failed && self.doubt_of_runs(false).is_none() {
+        let has_wrong_times = match &self.calibration {
+            Some(calibration) => calibration.misses_capacity(),
+            None => self.verdict() == Some(false),
+        };
+        if off.is_empty() && !has_failed && !has_wrong_times {
             return 1.0;
         }
         // Near saturation, a small error of the capacity is a large one of the times. So those of load steps do not count.
@@ -241,7 +299,7 @@ impl SelfCheck {
         let agrees = self
             .calibration
             .as_ref()
-            .is_some_and(|found| found.doubt().is_none());
+            .is_some_and(|found| !found.misses_capacity());
         if agrees && steps.has_bracketed_capacity() {
             account.gaps.retain(|gap| gap.kind != GapKind::Capacity);
             self.capacity
@@ -284,25 +342,31 @@ impl SelfCheck {
 
     fn doubt_of_runs(&self, is_stopped: bool) -> Option<String> {
         let advice = "Fit or correct the model";
-        if let Some(calibration) = &self.calibration {
-            return calibration
-                .doubt()
-                .map(|doubt| format!("{doubt}. {advice}"));
+        let files = if self.has_steps {
+            "recordings"
+        } else {
+            "traces"
+        };
+        let calibration = self.calibration.as_ref();
+        if let Some(step) = calibration.and_then(|it| it.missed_overloads.first()) {
+            return Some(format!(
+                "it stays healthy under a measured load that was too much ({step}). {advice}"
+            ));
         }
-        if is_stopped && self.has_steps {
+        if is_stopped && self.has_steps && calibration.is_none() {
             return Some(
                 "its calibration was interrupted. Run `fit --to` with its load test".into(),
             );
         }
-        if is_stopped && self.has_traces {
-            return Some(
-                "its check was interrupted. Run `validate --against` with its traces".into(),
-            );
+        if is_stopped && (self.has_traces || self.has_steps) {
+            return Some(format!(
+                "its check was interrupted. Run `validate --against` with its {files}"
+            ));
         }
         let agreement = self.agreement.as_ref()?;
         let (off, all) = (agreement.disagreeing(), agreement.figures.len());
         (off > 0)
-            .then(|| format!("it disagrees with its traces in {off} of {all} metrics. {advice}"))
+            .then(|| format!("it disagrees with its {files} in {off} of {all} metrics. {advice}"))
     }
 
     /// How well the model fits, and what that says about its capacity.
@@ -331,10 +395,6 @@ impl SelfCheck {
     }
 
     fn page_of_runs(&self, style: &Style) -> String {
-        let has_gaps = self
-            .metrics
-            .as_ref()
-            .is_some_and(|metrics| !metrics.gaps.is_empty());
         let count = self.assumed;
         if !self.has_traces && !self.has_steps {
             let why = self.why_unmeasured.unwrap_or("there are no traces");
@@ -343,9 +403,13 @@ impl SelfCheck {
             return report::fit::summary(&title, None, &[], &[], style);
         }
         let mut lines = match (&self.agreement, &self.failure) {
-            _ if let Some(calibration) = &self.calibration => calibration.page(has_gaps, style),
-            (Some(it), _) if has_gaps && !it.figures.is_empty() && it.disagreeing() == 0 => {
-                let title = format!("latency against the traces: all {} metrics agree", it.figures.len());
+            (found, _) if let Some(calibration) = &self.calibration => {
+                let figures = found.as_ref().map_or(&[][..], |it| &it.figures);
+                calibration.page(self.verdict(), report::validation::disagreement(figures), style)
+            }
+            (Some(it), _) if self.verdict().is_none() && !it.figures.is_empty() => {
+                let run = if self.is_partial { " in a short run" } else { "" };
+                let title = format!("latency against the traces: all {} metrics agree{run}", it.figures.len());
                 report::fit::summary(&title, None, &[], &[], style)
             }
             (Some(it), _) => report::validation::summary(&it.figures, it.undecided.len(), style),

@@ -274,6 +274,7 @@ impl Question for ImportRequest {
         let mut notes: Vec<Note> = notes.into_iter().map(note).collect();
         // Its own notes are among those of the import.
         let known = steps.notes.len();
+        let untraced = Steps::untraced(&loaded.model, steps.clone());
         let mut steps = Steps::of(&loaded.model, steps);
         notes.extend(
             steps.notes[known..]
@@ -284,13 +285,12 @@ impl Question for ImportRequest {
         Ok(Job::new(Vec::new(), destination, move |progress| {
             progress.begin_open_part("comparing the model with its recordings (step 1 of 3)");
             let traced = measured::of_workloads(&loaded.model, &measured, &measured_names);
-            let mut check = SelfCheck::of(
-                &mut model,
-                &template,
-                &loaded,
-                (&traced, &mut steps),
-                progress,
-            );
+            let recordings = check::Recordings {
+                traced: &traced,
+                steps: &mut steps,
+                untraced: &untraced,
+            };
+            let mut check = SelfCheck::of(&mut model, &template, &loaded, recordings, progress);
             check.why_unmeasured = why_unmeasured;
             let is_unchecked = progress.is_stopped();
 

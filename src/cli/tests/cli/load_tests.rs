@@ -296,7 +296,11 @@ const COMPOSE: &str = "services: {web: {build: ., ports: ['80:80']}}";
 fn tests_with_failures(of_ten: u32) -> [(&'static str, String); 4] {
     let mut jmeter = "timeStamp,elapsed,label,responseCode,success\n".to_owned();
     for at in 0..2_700_u32 {
-        let outcome = if at % 10 < of_ten { "404,false" } else { "200,true" };
+        let outcome = if at % 10 < of_ten {
+            "404,false"
+        } else {
+            "200,true"
+        };
         let start = 1.7e12 + f64::from(at) / 0.09;
         writeln!(jmeter, "{start:.0},10,page,{outcome}").unwrap();
     }
@@ -359,4 +363,21 @@ fn only_the_successful_requests_of_traces_were_carried() {
     }
     let carried = carried_load(&[("spans.json", &json!(spans).to_string())], "--rate 5/s");
     assert!((carried - 2.5).abs() < 0.05, "{carried}");
+}
+
+#[test]
+fn an_import_has_a_tick_only_if_its_model_passes_validate() {
+    // No model has the failures, and few of them leave the times as they are.
+    for (of_ten, code) in [(0, 0), (1, 1), (10, 1)] {
+        let [.., (name, test)] = tests_with_failures(of_ten);
+        let dir = folder(&[("compose.yaml", COMPOSE), (name, &test)]);
+        let import = format!("import compose.yaml {name} --out web.yaml");
+        let (page, _) = stormglass(dir.path(), &import, 0);
+        stormglass(
+            dir.path(),
+            &format!("validate web.yaml --against {name}"),
+            code,
+        );
+        assert_eq!(page.contains('✓'), code == 0, "{page}");
+    }
 }
