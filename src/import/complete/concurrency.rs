@@ -11,7 +11,10 @@ pub(super) const UNLIMITED: u32 = 10_000;
 const MANY: u32 = 1_000;
 /// Those of an unknown pool of threads: Tomcat's default.
 const THREADS: u32 = 200;
+/// The most processes of an instance if no file states their number.
+const MAX_PROCESSES: u32 = 8;
 const SEE_CORES: &str = "the cores of its machine";
+const SEE_PROCESSES: &str = "the number of its processes";
 const SEE_WORKERS: &str = "gunicorn --threads, server.tomcat.threads.max";
 const SEE_WAITING: &str = "the pool or the service that it waits for";
 const SEE_ABANDONED: &str = "whether its handlers pass a context or a cancellation token on";
@@ -41,19 +44,19 @@ pub(crate) fn add(workers: Option<u32>, system: &mut System) {
 /// `rate` is that of all requests from outside, for each instance.
 fn add_cores(service: &mut Service, rate: f64) {
     let working = service.load.working * rate;
-    // Without times, nothing is known that the one core of a process could limit.
-    let own = service
-        .runtime
-        .own_cores()
-        .filter(|_| working > 0.0)
-        .map(f64::from);
+    let threads = service.runtime.threads.as_ref();
+    let shares_a_process = threads.is_none_or(|threads| threads.value > 1)
+        && !matches!(service.cpu, CpuShare::InTurn(_));
+    // Workers that are processes have a core each in any case. Their number counts only to weigh recorded times.
+    let own = if shares_a_process || working > 0.0 {
+        service.runtime.own_cores().map(f64::from)
+    } else {
+        None
+    };
     let limit = service
         .cores
         .clone()
         .filter(|limit| own.is_none_or(|own| limit.value < own));
-    let threads = service.runtime.threads.as_ref();
-    let shares_a_process = threads.is_none_or(|threads| threads.value > 1)
-        && !matches!(service.cpu, CpuShare::InTurn(_));
     let cores = match (limit, own) {
         (Some(Sourced { value, origin }), _) => {
             let text = match origin {
@@ -77,8 +80,7 @@ fn add_cores(service: &mut Service, rate: f64) {
         // The cores of its machine limit it, and its processes.
         (None, own) if service.placement.cores.is_some() => {
             if own.is_some() && shares_a_process {
-                let (text, origin) = processes(service);
-                service.set("cores", text, origin);
+                add_cores_of_processes(service);
             }
             own.unwrap_or(f64::INFINITY)
         }
@@ -95,8 +97,7 @@ fn add_cores(service: &mut Service, rate: f64) {
                 let text = guess::between(digits(most), digits(least), digits(most), SEE_CORES);
                 service.set("cores", text, Origin::assumed("no limit is stated"));
             } else if own.is_some() && shares_a_process {
-                let (text, origin) = processes(service);
-                service.set("cores", text, origin);
+                add_cores_of_processes(service);
             } else if service.autoscaler.is_none() {
                 return;
             }
@@ -107,6 +108,21 @@ fn add_cores(service: &mut Service, rate: f64) {
         let cores = cores.min(service.placement.cores.unwrap_or(cores));
         add_share(service, cores, working);
     }
+}
+
+/// An instance has a core for each process. If their number is a guess, its CPU limit still bounds the range.
+fn add_cores_of_processes(service: &mut Service) {
+    let count = service.runtime.process_count();
+    let (mut text, mut origin) = processes(service);
+    if let Some(limit) = &service.cores {
+        if limit.value == f64::from(count) {
+            (text, origin) = (count.to_string(), limit.origin.clone());
+        } else if origin.is_assumed() && limit.value < f64::from(MAX_PROCESSES) {
+            let see = service.runtime.see.unwrap_or(SEE_PROCESSES);
+            text = guess::between(count, 1, digits(limit.value), see);
+        }
+    }
+    service.set("cores", text, origin);
 }
 
 /// The processes of an instance, each of which computes on one core.
@@ -121,9 +137,9 @@ fn processes(service: &Service) -> (String, Origin) {
         ),
         known => {
             let value = known.as_ref().map_or(1, |known| known.value);
-            let see = service.runtime.see.unwrap_or("the number of its processes");
+            let see = service.runtime.see.unwrap_or(SEE_PROCESSES);
             (
-                guess::between(value, 1, value.max(8), see),
+                guess::between(value, 1, value.max(MAX_PROCESSES), see),
                 Origin::assumed("one for each process"),
             )
         }

@@ -110,8 +110,10 @@ fn configured_services(system: &mut System) {
         let service = &mut system.services[*at];
         let cores = (service.cores.as_ref()).map_or(1.0, |cores| cores.value.min(1.0));
         service.mark_guesses(|_| true);
-        let is_proxy = !service.routes.is_empty();
-        let work = if is_proxy { proxied::WORK_NS } else { WORK_NS };
+        // Redis and PgBouncer serve all their callers on one core, as they do as little for a request as a proxy.
+        let is_light_store = !service.takes_requests() && service.runtime.is_event_loop();
+        let is_light = is_light_store || !service.routes.is_empty();
+        let work = if is_light { proxied::WORK_NS } else { WORK_NS };
         let endpoints = &mut service.endpoints;
         if endpoints.is_empty() {
             endpoints.push(Endpoint::new("request".into(), Vec::new()));

@@ -59,16 +59,18 @@ fn guessed_work(step: &Step) -> Option<f64> {
     }
 }
 
-/// The share of its CPU limit that the guessed work of a service takes at the model's load; 0 without a limit.
+/// The share of its cores that the guessed work of a service takes at the model's load; 0 if nothing limits them.
 fn guessed_utilization(service: &Service, flow: &Flow) -> f64 {
-    let Some(cores) = &service.cores else {
+    let limit = service.cores.as_ref().map(|cores| cores.value);
+    let own = service.runtime.own_cores().map(f64::from);
+    let Some(cores) = limit.into_iter().chain(own).reduce(f64::min) else {
         return 0.0;
     };
     let demands = service.endpoints.iter().map(|endpoint| {
         let work: f64 = endpoint.steps.iter().filter_map(guessed_work).sum();
         flow.rate(&service.name, &endpoint.name) * work / 1e9
     });
-    demands.sum::<f64>() / (cores.value * f64::from(service.instance_count()))
+    demands.sum::<f64>() / (cores * f64::from(service.instance_count()))
 }
 
 fn origin() -> Origin {
@@ -86,7 +88,7 @@ fn shorten(service: &mut Service, factor: f64) {
 
 /// Keeps a share of the guessed work. The rest of its time needs no CPU.
 fn turn_into_waiting(service: &mut Service, kept: f64) {
-    let why = "the time of a request that its CPU limit leaves no room to be work";
+    let why = "the time of a request that its cores leave no room to be work";
     for endpoint in &mut service.endpoints {
         Step::replace(&mut endpoint.steps, &|step| match guessed_work(&step) {
             Some(ns) => {

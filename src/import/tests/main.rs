@@ -4,6 +4,7 @@ mod batches;
 mod changed;
 mod common;
 mod configuration;
+mod cores;
 mod export;
 mod ledger;
 mod libraries;

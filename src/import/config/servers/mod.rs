@@ -99,7 +99,7 @@ fn add_program(
         .workers_as_threads();
 }
 
-/// The language that the command, the image or the names of the settings show, of those that use many cores.
+/// The language that the command, the image or the names of the settings show.
 fn language(settings: &Settings) -> Option<&'static str> {
     const JAVA_IMAGES: Words = Words("openjdk eclipse-temurin amazoncorretto tomcat jetty");
     let has_any = |names: &'static str| Words(names).iter().any(|name| settings.has_any(name));
@@ -111,6 +111,12 @@ fn language(settings: &Settings) -> Option<&'static str> {
         Some("java")
     } else if settings.runs(Words("dotnet")) || has_any("ASPNETCORE DOTNET") {
         Some("dotnet")
+    } else if settings.runs(Words("python flask django-admin")) {
+        Some("python")
+    } else if settings.runs(Words("ruby")) {
+        Some("ruby")
+    } else if settings.runs(Words("php")) {
+        Some("php")
     } else {
         has_any("GOMAXPROCS GOMEMLIMIT GOGC").then_some("go")
     }

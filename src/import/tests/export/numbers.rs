@@ -44,7 +44,11 @@ fn only_the_value_changes_in_its_own_unit() {
             "RETRIES: 0",
         ),
         ("policies.to-stock.retry=null", "RETRIES: 2", "RETRIES: 0"),
-        ("services.web.workers=12", "--workers 2", "--workers 3"),
+        (
+            "services.web.workers=12;services.web.cores=3",
+            "--workers 2",
+            "--workers 3",
+        ),
         ("services.web.workers=10", "--threads 4", "--threads 5"),
         ("services.stock.memory.limit=1536MiB", "1g", "1.5g"),
         ("services.stock.memory.limit=600MiB", "1g", "600m"),

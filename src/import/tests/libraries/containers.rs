@@ -19,7 +19,7 @@ fn all_have(cases: &[(&str, &[&str])]) {
 
 #[test]
 fn a_number_that_depends_on_the_machine_or_on_a_missing_file_is_assumed() {
-    let workers: &[&str] = &["  web:\n    instances: 1  # default: Compose\n    workers: {assumed"];
+    let workers: &[&str] = &["# assumed: the files leave a part of it open"];
     let pool: &[&str] = &["size: {assumed"];
     all_have(&[
         ("command: 'gunicorn -w $$(nproc) --threads 2 a'", workers),
