@@ -27,10 +27,7 @@ impl PoolLimits {
 
 impl Bulkhead {
     pub(super) fn without_connections() -> Self {
-        Self {
-            max_concurrent: 0,
-            ..Self::new(1, u32::MAX)
-        }
+        Self::new(0, u32::MAX)
     }
 
     fn idle_connections(&self) -> u32 {

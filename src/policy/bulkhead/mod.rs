@@ -51,10 +51,10 @@ pub enum Left {
 }
 
 impl Bulkhead {
-    /// An empty bulkhead of `max_concurrent` places (at least 1) and a queue for `queue` more.
+    /// An empty bulkhead of `max_concurrent` places and a queue for `queue` more.
     pub fn new(max_concurrent: u32, queue: u32) -> Self {
         Self {
-            max_concurrent: max_concurrent.max(1),
+            max_concurrent,
             capacity: queue,
             running: 0,
             waiting: 0,
@@ -176,6 +176,11 @@ mod tests {
         assert_eq!((bulkhead.running(), bulkhead.waiting()), (1, 0));
         assert_eq!(bulkhead.release(), None);
         assert_eq!(bulkhead.running(), 0);
+    }
+
+    #[test]
+    fn without_a_place_no_call_passes() {
+        assert_eq!(Bulkhead::new(0, 0).admit(1), BulkheadAdmission::Rejected);
     }
 
     #[test]

@@ -114,7 +114,7 @@ pub enum RateAlgorithm {
 /// Bulkhead: limits the number of concurrent calls.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct BulkheadConfig {
-    /// Calls at the same time, at least 1.
+    /// Calls at the same time.
     pub max_concurrent: u32,
     /// How many more may wait for a place; 0 refuses at once.
     pub queue: u32,

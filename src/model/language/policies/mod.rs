@@ -155,9 +155,9 @@ record! {
         /// With `envoy`, it is a pool of HTTP/1.1 connections: a call gets its instance first, and waits for a connection
         /// to that one.
         optional preset: BulkheadPreset,
-        /// The maximum number of concurrent calls.
+        /// The maximum number of concurrent calls; with 0 no call passes.
         #[role(Capacity)]
-        optional max_concurrent: Count<1, 1_000_000> = "25",
+        optional max_concurrent: Count<0, 1_000_000> = "25",
         /// How many more may wait; with 0 they are rejected at once. With `max_wait` the default is no limit.
         #[role(Capacity)]
         optional queue: Count<0, 10_000_000> = "0",
