@@ -2,6 +2,7 @@
 
 use sorted::SortedSet;
 use system::data::EndpointKind;
+use system::notation::MAX_COUNT;
 use system::notation::guess::one_of;
 use system::{CallSettings, Calls, Client, Origin, Slot, System};
 
@@ -66,6 +67,12 @@ fn add_apache(client: &Client, default: &Origin, settings: &mut CallSettings) {
     );
     let (size, wait) = &client.feign_pool;
     let (size, origin, wait) = match (client.is_feign(&settings.to), size) {
+        // HttpClient takes 0 for "not set".
+        (Some(true), Some(size)) if size.value == 0 => (
+            APACHE_CONNECTIONS.to_string(),
+            size.origin.clone(),
+            wait.as_deref(),
+        ),
         (Some(true), Some(size)) => (size.value.to_string(), size.origin.clone(), wait.as_deref()),
         (Some(true), None) => (
             FEIGN_CONNECTIONS.to_string(),
@@ -83,10 +90,13 @@ fn add_apache(client: &Client, default: &Origin, settings: &mut CallSettings) {
             )
         }
     };
-    let wait = wait.unwrap_or(POOL_WAIT);
+    let wait = match wait.unwrap_or(POOL_WAIT) {
+        "0s" => format!("queue: {MAX_COUNT}"),
+        time => format!("max_wait: {time}"),
+    };
     settings.add(
         Slot::ClientPool,
-        format!("bulkhead: {{max_concurrent: {size}, max_wait: {wait}}}"),
+        format!("bulkhead: {{max_concurrent: {size}, {wait}}}"),
         origin,
     );
 }

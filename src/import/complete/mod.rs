@@ -50,9 +50,6 @@ pub(crate) fn complete(rate: Option<f64>, workers: Option<u32>, system: &mut Sys
     hedges::add(system);
     proxied::insert(system);
     for at in 0..system.settings.len() {
-        // A time of zero is none, for all of them.
-        let layers = &mut system.settings[at].layers;
-        layers.retain(|(_, layer)| layer.value != "timeout: 0s");
         let to = system.settings[at].to.clone();
         system.service(&to);
         for (_, layer) in system.settings[at].layers.clone() {
@@ -87,6 +84,12 @@ pub(crate) fn complete(rate: Option<f64>, workers: Option<u32>, system: &mut Sys
     let flow = flow::Flow::new(system);
     unmatched::place(&flow, system);
     clients::add(system);
+    // A timeout of 0 that is left stands for none. It has kept the caller's default away.
+    for settings in &mut system.settings {
+        settings
+            .layers
+            .retain(|(_, layer)| layer.value != "timeout: 0s");
+    }
     if system.settings.is_empty() {
         let text = "no setting for failure handling was read: the model has no timeouts or retries";
         system.note("policies", text);

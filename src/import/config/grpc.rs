@@ -219,7 +219,11 @@ fn method_settings(methods: &Node, budget: Option<&str>) -> CallSettings {
     let mut settings = CallSettings::to("");
     settings.is_exclusive = true;
     let timeout = methods.get("timeout");
-    if let Some(time) = timeout.positive(1e9) {
+    if let Some(mut time) = timeout.duration(1e9) {
+        if time == "0s" {
+            let see = "the client: 0 expires at once in Go and Java, and is no deadline in C++ and Python";
+            time = one_of(notation::duration(notation::AT_ONCE_NS), "24h", see);
+        }
         settings.add(Slot::Timeout, format!("deadline: {time}"), timeout.origin());
     }
     let budget = budget.unwrap_or("none");

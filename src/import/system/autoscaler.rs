@@ -1,6 +1,7 @@
-//! An autoscaler that follows the CPU, or the backlog of a queue.
+//! An autoscaler that follows the CPU, or the backlog of a queue, and services without instances.
 
 use crate::notation::FlowMap;
+use crate::{Origin, Sourced, System};
 
 #[derive(Clone, PartialEq, Debug)]
 pub struct Autoscaler {
@@ -56,5 +57,33 @@ impl Autoscaler {
         keys.with_some("poll_every", zero.map(|it| format!("{}s", it.interval_s)))
             .with_some("idle", zero.map(|it| format!("{}s", it.idle_s)))
             .with_some("behavior", self.behavior.as_ref())
+    }
+}
+
+impl System {
+    /// A service of a model has at least one instance, so one that a file scales to zero is down for the whole run. If
+    /// recordings show it at work, the file is of another time. Returns the origin of that instance.
+    pub fn scale_to_zero(&mut self, service: &str, origin: Origin) -> Origin {
+        if self.service(service).is_traced() {
+            self.note(
+                service,
+                "has no replicas, but was recorded: the model uses one instance",
+            );
+            return Origin::assumed("its file has none");
+        }
+        let fault = format!("{{at: 0s, crash: {{service: {service}}}}}");
+        if self.faults.iter().all(|known| known.value != fault) {
+            self.faults.push(Sourced::new(fault, origin.clone()));
+            self.note(
+                service,
+                "has no replicas: a fault keeps it down for the whole run",
+            );
+        }
+        match origin {
+            Origin::Declared(place) => {
+                Origin::Declared(format!("{place}; scaled to 0, see `faults`"))
+            }
+            other => other,
+        }
     }
 }

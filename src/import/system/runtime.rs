@@ -70,6 +70,16 @@ impl Pool {
     /// What a pool leads to if no call shows its store, and the waiting of its service is assumed to hold it.
     pub const UNSEEN_STORE: &str = "unseen-store";
 
+    /// The size for a setting of which 0 is no limit, as in `database/sql`, SQLAlchemy, MongoDB's drivers and PgBouncer.
+    pub fn size_of(stated: Sourced<u32>) -> Sourced<u32> {
+        /// No process holds as many connections, and a hundred processes stay within the largest pool of a model.
+        const UNLIMITED_SIZE: u32 = 10_000;
+        match stated.value {
+            0 => Sourced::new(UNLIMITED_SIZE, stated.origin),
+            _ => stated,
+        }
+    }
+
     /// One for which requests wait without a limit.
     pub fn new(to: Option<String>, size: Option<Sourced<u32>>) -> Self {
         let max_wait = None;

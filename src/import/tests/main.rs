@@ -24,3 +24,4 @@ mod traces;
 mod unit;
 mod values;
 mod waiting;
+mod zeros;

@@ -89,7 +89,7 @@ impl Service {
             .filter_map(|(cores, node)| Some(node.declares(cores?)))
             .find(|cores| (0.001..1e4).contains(&cores.value));
         let node = reserved.get("memory").or(self.node.get("mem_reservation"));
-        let bytes = node.parsed(units::docker_bytes);
+        let bytes = node.bytes(units::docker_bytes);
         let placement = &mut system.service(name).placement;
         placement.cpu = placement.cpu.take().or(cpu);
         let bytes = bytes.map(|bytes| node.declares(memory::written(bytes as u64)));

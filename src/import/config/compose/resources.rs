@@ -43,7 +43,7 @@ impl ComposeServices {
             let memory = node
                 .at("deploy.resources.limits.memory")
                 .or(node.get("mem_limit"));
-            if let Some(bytes) = memory.parsed(units::docker_bytes) {
+            if let Some(bytes) = memory.bytes(units::docker_bytes) {
                 crate::memory::add_limit(name, bytes, memory, system);
             }
             service.add_health(name, is_swarm, system);
@@ -57,6 +57,12 @@ impl ComposeServices {
             };
             *before = before.saturating_add(own.value);
             system.service(name).instances = Some(Sourced::new(*before, origin));
+        }
+        for (service, name) in &placed {
+            if counts.get(name) == Some(&0) {
+                let origin = system.scale_to_zero(name, service.replicas().origin());
+                system.service(name).instances = Some(Sourced::new(1, origin));
+            }
         }
         // A swarm has any number of machines.
         if !is_swarm {
@@ -143,11 +149,7 @@ impl Service {
     fn instances(&self, system: &mut System) -> Sourced<u32> {
         let (replicas, mode) = (self.replicas(), self.node.at("deploy.mode"));
         let origin = match replicas.integer() {
-            Some(count @ 1..) => return replicas.declares(count),
-            Some(0) => {
-                system.note_at(replicas, "has no replicas: the model uses one instance");
-                Origin::assumed("its Compose file has none")
-            }
+            Some(count) => return replicas.declares(count),
             None if mode.str() == "global" => {
                 let text = "runs once on each node, and the number of nodes is unknown: the model has one instance";
                 system.note_at(mode, text);
@@ -262,7 +264,7 @@ impl Service {
     /// Adds its health check, and the time that it has to end.
     fn add_health(&self, model_name: &str, is_swarm: bool, system: &mut System) {
         let grace = self.node.get("stop_grace_period");
-        if let Some(span) = grace.positive(1e9) {
+        if let Some(span) = grace.strict_timeout(1e9) {
             let text = format!("{{pre_stop: 0s, grace: {span}}}");
             system.set(model_name, "shutdown", text, grace.origin());
         }
@@ -274,7 +276,7 @@ impl Service {
             return;
         }
         let span = |key: &str| check.get(key).positive(1e9).unwrap_or_else(|| "30s".into());
-        let failures = check.get("retries").integer().unwrap_or(3).max(1);
+        let failures = check.get("retries").count_unless_zero().unwrap_or(3);
         let (interval, timeout) = (span("interval"), span("timeout"));
         if let Some(period) = check
             .get("start_period")

@@ -2,7 +2,7 @@
 
 use super::unread::is_failure_handling;
 pub use system::ParseError;
-use system::notation::{MAX_COUNT, digits, units};
+use system::notation::{AT_ONCE_NS, MAX_COUNT, digits, duration, units};
 use system::{Origin, Sourced, System};
 
 use std::sync::Arc;
@@ -271,6 +271,21 @@ impl Node {
         Some(count.min(MAX_COUNT))
     }
 
+    /// The same where the software allows 0.
+    pub(crate) fn count_from_zero(&self) -> Option<u32> {
+        Some(self.integer()?.min(MAX_COUNT))
+    }
+
+    /// A count that the software replaces by its default if it is 0.
+    pub(crate) fn count_unless_zero(&self) -> Option<u32> {
+        self.count_from_zero().filter(|count| *count > 0)
+    }
+
+    /// An amount of memory, of which 0 is none stated.
+    pub(crate) fn bytes(&self, parse: fn(&str) -> Option<f64>) -> Option<f64> {
+        self.parsed(parse).filter(|bytes| *bytes > 0.0)
+    }
+
     /// A percentage, as the model language writes it.
     pub(crate) fn percent(&self) -> Option<String> {
         let share = self.number()?.clamp(0.0, 100.0);
@@ -285,6 +300,12 @@ impl Node {
     /// The same for what must last some time.
     pub(crate) fn positive(&self, bare: f64) -> Option<String> {
         self.duration(bare).filter(|span| span != "0s")
+    }
+
+    /// The same for a timeout that 0 does not turn off.
+    pub(crate) fn strict_timeout(&self, bare: f64) -> Option<String> {
+        let nanos = self.parsed(|text| units::nanos(text, bare))?;
+        Some(duration(nanos.max(AT_ONCE_NS)))
     }
 
     /// Adds all times below this node that have no unit.

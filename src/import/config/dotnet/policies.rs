@@ -282,7 +282,10 @@ fn retry(options: &Options<'_>, preset: &str, system: &mut System) -> Option<Str
         .and_then(|(_, value)| value.integer());
     let attempts = retries.filter(|_| all.is_none()).map(notation::attempts);
     let attempts = attempts.or(all);
-    let delay = options.span("delay sleep interval wait backoff", "max type power");
+    let delay = options.find("delay sleep interval wait backoff", "max type power");
+    let delay = delay
+        .and_then(|(key, value)| time(key, value))
+        .map(duration);
     if attempts.is_none() && delay.is_none() && preset != "dotnet" {
         return None;
     }
@@ -294,7 +297,10 @@ fn retry(options: &Options<'_>, preset: &str, system: &mut System) -> Option<Str
     let first = delay.as_deref().unwrap_or("2s");
     // The standard handler's pauses grow unless it is told otherwise.
     let grows = preset == "dotnet" && kind.is_empty() && (delay.is_some() || max.is_some());
-    let backoff = if grows || is("exponential", "2") || options.is_on("exponential") {
+    let has_no_pause = first == "0s" || max.as_deref() == Some("0s");
+    let backoff = if has_no_pause {
+        Some("0s".to_owned())
+    } else if grows || is("exponential", "2") || options.is_on("exponential") {
         Some(notation::exponential(first, None, max.as_deref()))
     } else if is("linear", "1") {
         let keys = FlowMap::new("initial", first).with_some("max", max);

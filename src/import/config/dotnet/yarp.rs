@@ -103,7 +103,7 @@ fn add_balancing(cluster: &Node, service: &mut Service) {
         let failures = cluster
             .named("Metadata")
             .named("ConsecutiveFailuresHealthPolicy.Threshold")
-            .count();
+            .count_from_zero();
         let keys = notation::probes(
             interval.as_deref().unwrap_or("15s"),
             timeout.as_deref().or(Some("10s")),
@@ -117,7 +117,11 @@ fn add_balancing(cluster: &Node, service: &mut Service) {
 /// Adds the limits of a cluster for each request.
 fn attempts(cluster: &Node, mut settings: CallSettings) -> CallSettings {
     let idle = cluster.named("HttpRequest").named("ActivityTimeout");
-    settings.timeout(Slot::AttemptTimeout, idle.positive(1e9), idle.origin());
+    settings.timeout(
+        Slot::AttemptTimeout,
+        idle.strict_timeout(1e9),
+        idle.origin(),
+    );
     settings.or_default(Slot::AttemptTimeout, "timeout: 100s", YARP);
     let most = cluster.named("HttpClient").named("MaxConnectionsPerServer");
     if let Some(count) = most.count() {

@@ -11,6 +11,9 @@ use system::{Sourced, System};
 type Layer = Sourced<(&'static str, FlowMap)>;
 type Read = fn(&Node, &mut System) -> Option<Layer>;
 
+/// The key of a service for a filter that lets no request in.
+const REFUSAL: &str = "refuse";
+
 /// The kinds of filter, each with what reads its settings.
 pub(super) const FILTERS: [(&str, Read); 3] = [
     ("localratelimit", rate_limit),
@@ -20,6 +23,9 @@ pub(super) const FILTERS: [(&str, Read); 3] = [
 
 /// Gives a proxy the layers of a listener, in the order of their filters.
 pub(super) fn add(proxy: &str, layers: &[Layer], listener: &Node, system: &mut System) {
+    if let Some(refusal) = layers.iter().find(|layer| layer.value.0 == REFUSAL) {
+        return system.set(proxy, REFUSAL, "{}", refusal.origin.clone());
+    }
     let Some(first) = layers.first() else {
         return;
     };
@@ -45,7 +51,7 @@ pub(super) fn add(proxy: &str, layers: &[Layer], listener: &Node, system: &mut S
 fn rate_limit(settings: &Node, system: &mut System) -> Option<Layer> {
     let bucket = settings.get("token_bucket");
     let interval = nanos(bucket.get("fill_interval")).filter(|interval| *interval > 0.0)?;
-    let burst = bucket.get("max_tokens").count()?;
+    let burst = bucket.get("max_tokens").count_from_zero()?;
     let [enabled, enforced] = ["filter_enabled", "filter_enforced"]
         .map(|key| percentage(settings.get(key).get("default_value")));
     let is_per_connection = settings
@@ -59,6 +65,9 @@ fn rate_limit(settings: &Node, system: &mut System) -> Option<Layer> {
         let text = "this rate limit is left out: it is for each connection, or for a share of the requests";
         system.doubt_if_set(settings, text);
         return None;
+    }
+    if burst == 0 {
+        return Some(bucket.declares((REFUSAL, FlowMap::default())));
     }
     let tokens = f64::from(bucket.get("tokens_per_fill").count().unwrap_or(1));
     let rate = format!("{}/s", digits(tokens * 1e9 / interval));

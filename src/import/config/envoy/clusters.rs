@@ -131,7 +131,6 @@ impl<'a> Cluster<'a> {
             cluster.add_balancer(system);
             cluster.add_health(system);
         }
-        cluster.add_refusal(system);
         cluster.note_left_out(system);
         Some(cluster)
     }
@@ -282,20 +281,6 @@ impl<'a> Cluster<'a> {
         service.keeps_balancer =
             super::nanos(check.get("timeout")) > super::nanos(check.get("interval"));
         service.set_check(CheckKind::Proxy, keys, path, check.origin());
-    }
-
-    /// No request passes a limit of 0, not even that of pending ones: each is pending until its connection is open.
-    fn add_refusal(&self, system: &mut System) {
-        let keys = ["max_pending_requests", "max_requests"].into_iter();
-        let mut limits = keys.filter_map(|key| Some(thresholds(self.node)?.get(key)));
-        if let Some(zero) = limits.find(|limit| limit.integer() == Some(0)) {
-            system.set(&self.service, "refuse", "{}", zero.origin());
-            let text = format!(
-                "Envoy refuses every request to {}: in the model, that service refuses those of other callers, too",
-                self.service
-            );
-            system.doubt_at(zero, text);
-        }
     }
 
     fn note_left_out(&self, system: &mut System) {

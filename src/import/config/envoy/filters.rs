@@ -3,7 +3,7 @@
 use super::{Reader, admission, by_default, nanos, other_condition, path, time, virtual_hosts};
 use crate::document::Node;
 use crate::document::Notes;
-use system::notation::{self, Words};
+use system::notation::{self, AT_ONCE_NS, Words};
 use system::{CallSettings, Paths, Slot, System};
 
 /// Filters that neither hold up requests nor refuse any because of load or failures.
@@ -83,6 +83,9 @@ impl Reader<'_> {
         match timeout.filter(|timeout| nanos(timeout).is_some()) {
             Some(node) => {
                 let limit = time(node).map(|time| time.value);
+                // Only this filter's timer also runs for a time of 0.
+                let at_once = is(filter, "extproc").then(|| notation::duration(AT_ONCE_NS));
+                let limit = limit.or(at_once);
                 call.timeout(Slot::ProxyTimeout, limit, node.origin());
             }
             None => call.add(

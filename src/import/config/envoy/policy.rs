@@ -160,15 +160,22 @@ impl Thresholds {
         // Each host gets a connection, even above the limit.
         let lacks_connections = self.connections.max(hosts.unwrap_or(1)) <= self.requests;
         let (most, queue) = match protocol {
-            Protocol::Tcp => (self.connections, None),
             Protocol::Http1 if lacks_connections => {
-                (self.connections, Some(self.pending.min(MAX_COUNT)))
+                (self.connections.max(1), Some(self.pending.min(MAX_COUNT)))
             }
+            Protocol::Tcp => (self.connections, None),
             Protocol::Http1 | Protocol::Http2 => (self.requests, None),
         };
+        // Each request is pending until its connection is open. The preset's pool has that rule itself.
+        let is_pool = queue.is_some() && hosts.is_some();
+        let most = if self.pending == 0 && !is_pool {
+            0
+        } else {
+            most
+        };
         let keys = FlowMap::default()
-            .with_some("preset", queue.and(hosts).map(|_| "envoy"))
-            .with("max_concurrent", most.max(1))
+            .with_some("preset", is_pool.then_some("envoy"))
+            .with("max_concurrent", most)
             .with_some("queue", queue);
         (most < MAX_COUNT).then_some(keys)
     }

@@ -139,7 +139,10 @@ impl<'a> Scaler<'a> {
         let nearest = count
             .as_ref()
             .map_or(self.min, |count| count.value.clamp(self.min, self.max));
-        let kept = count.filter(|count| count.value == nearest || self.paused.bounds);
+        // Unlike KEDA, an autoscaler of Kubernetes leaves a workload alone that was scaled to zero.
+        let is_off = |count: &Sourced<u32>| count.value == 0 && self.object.kind != "ScaledObject";
+        let kept =
+            count.filter(|count| count.value == nearest || self.paused.bounds || is_off(count));
         kept.unwrap_or_else(|| self.object.node.declares(nearest))
     }
 
@@ -160,20 +163,11 @@ impl<'a> Scaler<'a> {
         let known = files.service(named).map(str::to_owned);
         let name = known.unwrap_or_else(|| names::service(named));
         if self.paused.at_zero {
-            self.stop(&name, system);
+            system.scale_to_zero(&name, self.object.node.origin());
         }
         let service = system.service(&name);
         service.autoscaler = autoscaler;
         service.instances = Some(self.within(service.instances.take())).filter(|it| it.value > 0);
-    }
-
-    /// A service of a model has at least one instance, so one that is paused at zero is down for the whole run.
-    pub(super) fn stop(&self, service: &str, system: &mut System) {
-        let node = &self.object.node;
-        let fault = format!("{{at: 0s, crash: {{service: {service}}}}}");
-        system.faults.push(node.declares(fault));
-        let text = "is paused at 0 replicas: a fault keeps the service down for the whole run";
-        system.note_at(node, text);
     }
 
     /// The autoscaler of the model, if that has one of its targets.

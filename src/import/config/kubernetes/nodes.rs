@@ -41,7 +41,7 @@ pub(super) fn add(workloads: &[Workload<'_>], objects: &Objects, system: &mut Sy
             .filter(|cores| *cores > 0.0);
         machine.cores = cores.map(|cores| Sourced::new(cores, room.get("cpu").origin()));
         // Nodes of one type differ by some kilobytes.
-        let bytes = room.get("memory").parsed(units::bytes);
+        let bytes = room.get("memory").bytes(units::bytes);
         machine.memory = bytes.map(|bytes| memory::written((bytes as u64 >> 26).max(1) << 26));
         let pods = room.get("pods");
         machine.max_pods = pods.integer().map(|count| pods.declares(count));

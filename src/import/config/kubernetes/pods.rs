@@ -69,7 +69,7 @@ fn cores(quantities: &Node) -> Quantity<'_> {
 
 fn memory(quantities: &Node) -> Quantity<'_> {
     let node = quantities.get("memory");
-    node.parsed(units::bytes).map(|bytes| (bytes, node))
+    node.bytes(units::bytes).map(|bytes| (bytes, node))
 }
 
 /// Reads the cores or the memory from a map of quantities.
@@ -186,7 +186,9 @@ pub(super) fn start_times(workload: &Workload<'_>) -> StartTimes {
 
 fn initial_delay(probe: &Node) -> Option<Sourced<f64>> {
     let delay = probe.get("initialDelaySeconds");
-    positive(delay).map(|seconds| delay.declares(f64::from(seconds)))
+    delay
+        .count_unless_zero()
+        .map(|seconds| delay.declares(f64::from(seconds)))
 }
 
 /// The seconds after which a container is killed if this probe never succeeds.
@@ -195,22 +197,20 @@ fn time_until_killed(probe: &Node) -> Sourced<f64> {
     probe.declares(delay + f64::from(failures(probe)) * f64::from(period(probe)))
 }
 
-/// For the API server, 0 is the same as nothing.
-fn positive(number: &Node) -> Option<u32> {
-    number.integer().filter(|it| *it > 0)
-}
-
 fn period(probe: &Node) -> u32 {
-    positive(probe.get("periodSeconds")).unwrap_or(10)
+    probe.get("periodSeconds").count_unless_zero().unwrap_or(10)
 }
 
 fn failures(probe: &Node) -> u32 {
-    positive(probe.get("failureThreshold")).unwrap_or(3)
+    probe
+        .get("failureThreshold")
+        .count_unless_zero()
+        .unwrap_or(3)
 }
 
 /// The keys of a probe, with Kubernetes' defaults.
 pub(super) fn probe_keys(probe: &Node) -> FlowMap {
-    let timeout = positive(probe.get("timeoutSeconds")).unwrap_or(1);
+    let timeout = probe.get("timeoutSeconds").count_unless_zero().unwrap_or(1);
     FlowMap::new("interval", format!("{}s", period(probe)))
         .with("timeout", format!("{timeout}s"))
         .with("failures", failures(probe))

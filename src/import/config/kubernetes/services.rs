@@ -50,28 +50,11 @@ fn add_service(
         .iter()
         .map(|workload| (*workload, workload.instances(objects, system)));
     let mut running: Vec<_> = counted.filter(|(_, count)| count.value > 0).collect();
-    if running.is_empty() {
+    let is_at_zero = running.is_empty();
+    if is_at_zero {
         let first = versions[0];
-        let origin = match first
-            .scaler
-            .as_ref()
-            .filter(|it| it.paused.at_zero || it.paused.bounds)
-        {
-            Some(scaler) => {
-                scaler.stop(&first.service, system);
-                Origin::Declared(format!(
-                    "{}; paused at 0, see `faults`",
-                    scaler.object.node.location()
-                ))
-            }
-            None => {
-                system.note_at(
-                    &first.object.node,
-                    "has no replicas: the model uses one instance",
-                );
-                Origin::Assumed("its manifest has none".to_owned())
-            }
-        };
+        let object = first.scaler.as_ref().map_or(first.object, |it| it.object);
+        let origin = system.scale_to_zero(&first.service, object.node.origin());
         running.push((first, Sourced::new(1, origin)));
     }
     let (first, name) = (running[0].0, &versions[0].service);
@@ -98,7 +81,9 @@ fn add_service(
     );
     let service = system.service(name);
     service.instances = Some(instances);
-    service.autoscaler = autoscaler;
+    if !is_at_zero {
+        service.autoscaler = autoscaler;
+    }
     service.role = first.role;
     service.is_unexposed = versions
         .iter()

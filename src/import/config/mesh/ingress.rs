@@ -7,7 +7,7 @@ use crate::document::Notes;
 use crate::document::unread::note_unread;
 use crate::nginx;
 use crate::proxies::routes::{self, Route, Target};
-use system::notation::{FlowMap, MAX_COUNT, digits, guess};
+use system::notation::{AT_ONCE_NS, FlowMap, MAX_COUNT, digits, duration, guess};
 use system::{Origin, Paths, Slot, Sourced, System};
 
 const PREFIX: &str = "nginx.ingress.kubernetes.io/";
@@ -145,7 +145,7 @@ impl Ingress<'_> {
 
     /// Gives this canary its share of a route, whose policy it has, too.
     fn divert(&self, route: &mut Route<'_>, mut target: Target) {
-        let total = self.annotation("canary-weight-total").count();
+        let total = self.annotation("canary-weight-total").count_unless_zero();
         let weight = self.annotation("canary-weight").integer();
         let total = total.unwrap_or(100);
         let weight = weight.unwrap_or(0).min(total);
@@ -185,11 +185,14 @@ impl Ingress<'_> {
                 .with("once_per_instance", false);
             layers.push((Slot::Retry, Sourced::new(format!("retry: {keys}"), origin)));
         }
-        let timeout = self
-            .whole("proxy-read-timeout", system)
-            .filter(|seconds| seconds.value > 0);
+        let timeout = self.whole("proxy-read-timeout", system);
         let Sourced { value, origin } = timeout.unwrap_or(Sourced::new(60, by_default()));
-        let timeout = Sourced::new(format!("timeout: {value}s"), origin);
+        let time = if value == 0 {
+            duration(AT_ONCE_NS)
+        } else {
+            format!("{value}s")
+        };
+        let timeout = Sourced::new(format!("timeout: {time}"), origin);
         layers.push((Slot::AttemptTimeout, timeout));
     }
 

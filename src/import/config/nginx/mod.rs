@@ -140,6 +140,11 @@ pub(crate) fn add(file: usize, document: &Node, files: &Files, system: &mut Syst
     let mut passes = Vec::new();
     root.passes(&Scope::default(), &[], false, &mut passes);
     let (blocks, processes) = (root.all(), Processes::of(&root, is_whole));
+    if let Some(count) = root.own().get("worker_processes")
+        && count.word(1) == "0"
+    {
+        system.set(&proxy, "refuse", "{}", count.origin());
+    }
     let mut routes = Vec::new();
     for pass in &passes {
         if let Some(route) = pass.route(&proxy, &blocks, processes, files, system) {

@@ -8,7 +8,7 @@ use crate::files::{Files, authority, is_loopback, is_socket};
 use crate::parts::Backend;
 use crate::proxies::directives::{Directive, Scope, unread};
 use sorted::Order;
-use system::notation::{FlowMap, duration, guess, names, outcome_list};
+use system::notation::{AT_ONCE_NS, FlowMap, duration, guess, names, outcome_list, units};
 use system::{Addition, CallSettings, Origin, Paths, Route, Slot, Sourced, System};
 
 /// What the preset `nginx` retries, and counts against a server.
@@ -100,7 +100,9 @@ impl<'a> Pass<'a> {
             Addition::Directive,
             &rows,
         );
-        let timeout = self.scope.time(&self.name(name), SECONDS, system);
+        // nginx also starts a timer of 0.
+        let parse = |text: &str| Some(units::nanos(text, SECONDS)?.max(AT_ONCE_NS));
+        let timeout = self.scope.value(&self.name(name), parse, system);
         let origin = timeout.map_or(by_default(), |(_, directive)| directive.origin());
         if let Some((_, directive)) = timeout.filter(|(time, _)| *time != CONNECT_TIMEOUT_NS) {
             let text = format!(

@@ -7,6 +7,7 @@ pub(super) use outcomes::{Outcomes, Thrown};
 
 use super::document::Node;
 use crate::document::Notes;
+use crate::illegal::note_illegal;
 use sorted::Order;
 use system::notation::guess::one_of;
 use system::notation::{self, FlowMap, units};
@@ -115,7 +116,7 @@ impl<'a> Modules<'a> {
                 "circuitbreaker" => instance.breaker(Outcomes::ALL, thrown, system),
                 "ratelimiter" => Some(instance.rate_limiter()),
                 "timelimiter" => Some(instance.time_limiter(false)),
-                "bulkhead" => Some(instance.bulkhead()),
+                "bulkhead" => Some(instance.bulkhead(system)),
                 _ => Some(instance.thread_pool()),
             };
             let mut origin = instance.origin(SOFTWARE);
@@ -367,18 +368,24 @@ impl Instance<'_> {
 
     /// Only Reactor cancels a call. A future is completed or its thread interrupted, and neither ends a read from a socket.
     pub(super) fn time_limiter(&self, is_reactive: bool) -> String {
-        let span = self.get("timeoutDuration").duration(MILLIS);
+        let span = self.get("timeoutDuration").strict_timeout(MILLIS);
         let span = span.as_deref().unwrap_or("1s");
-        if is_reactive || span == "0s" {
+        if is_reactive {
             return format!("timeout: {span}");
         }
         self.get("cancelRunningFuture");
         format!("{{timeout: {span}, cancels: false}}")
     }
 
-    fn bulkhead(&self) -> String {
+    fn bulkhead(&self, system: &mut System) -> String {
+        let limit = self.get("maxConcurrentCalls");
+        if limit.integer() == Some(0) {
+            let text = "with `maxConcurrentCalls: 0` a bulkhead rejects every call, and Resilience4j's starter for \
+                        Spring Boot refuses to start with it";
+            note_illegal(system, limit, text);
+        }
         let keys = FlowMap::default()
-            .with_some("max_concurrent", self.get("maxConcurrentCalls").count())
+            .with_some("max_concurrent", limit.count_from_zero())
             .with_some("max_wait", self.get("maxWaitDuration").positive(MILLIS));
         format!("bulkhead: {keys}")
     }
@@ -386,7 +393,7 @@ impl Instance<'_> {
     fn thread_pool(&self) -> String {
         // By default, as many threads as the machine has cores.
         const CORES: &str = "{assumed: 4, between: [1, 64], see: the cores of the machine}";
-        let most = self.get("maxThreadPoolSize").count();
+        let most = self.get("maxThreadPoolSize").count_unless_zero();
         let most = most.map_or_else(|| CORES.into(), |most| most.to_string());
         let queue = self
             .get("queueCapacity")

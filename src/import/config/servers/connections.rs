@@ -126,8 +126,14 @@ pub(crate) fn add(
             .zip(default.clone())
             .map(|(size, origin)| Sourced::new(size, origin)),
     };
-    let size = size.filter(|size| (1..=1_000_000).contains(&size.value));
-    let max_wait = time(driver.wait);
+    let size = size
+        .filter(|size| size.value <= 1_000_000)
+        .map(Pool::size_of);
+    let max_wait = match parameters.get("checkouttimeout") {
+        // Rails does not wait then.
+        Some("0") => Some(place.declares(0.0)),
+        _ => time(driver.wait),
+    };
     let is_off = parameters
         .get("pooling")
         .is_some_and(|on| on.eq_ignore_ascii_case("false"));

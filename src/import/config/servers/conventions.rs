@@ -61,7 +61,7 @@ fn add_jobs(settings: &Settings, system: &mut System) {
         variables.find(|(key, value)| key.ends_with("CONCURRENCY") && !value.is_used())
     {
         let jobs = settings.count(key, value, system);
-        system.service(name).runtime.jobs = jobs;
+        system.service(name).runtime.jobs = jobs.filter(|jobs| jobs.value > 0);
     }
 }
 
@@ -98,8 +98,8 @@ impl Reader<'_> {
         Some(Sourced::new(number.min(1_000_000), variable.origin()))
     }
 
-    fn count(&self, kind: Kind, target: &Target) -> Option<Sourced<u32>> {
-        self.number(self.find(kind, target)?)
+    fn count(&self, kind: Kind) -> Option<Sourced<u32>> {
+        self.number(self.find(kind, &Target::Itself)?)
             .filter(|count| count.value > 0)
     }
 
@@ -159,7 +159,7 @@ impl Reader<'_> {
             let is_open = known.as_ref().is_none_or(|known| known.origin.is_assumed());
             if applies
                 && is_open
-                && let Some(count) = self.count(kind, &Target::Itself)
+                && let Some(count) = self.count(kind)
             {
                 *known = Some(count);
             }
@@ -174,7 +174,8 @@ impl Reader<'_> {
             }
         }
         for target in targets {
-            let mut size = self.count(Kind::PoolSize, target);
+            let size = self.find(Kind::PoolSize, target);
+            let mut size = size.and_then(|size| self.number(size)).map(Pool::size_of);
             if let Some(more) = self.find(Kind::Overflow, target) {
                 // SQLAlchemy has five connections by default, and no limit with an overflow of -1.
                 let base = size.unwrap_or_else(|| more.value.declares(5));

@@ -130,10 +130,9 @@ fn add_backlog_of_tomcat(settings: &Settings, system: &mut System) {
     ];
     let [open, backlog] = limits.map(|(key, default)| {
         let found = settings.find("", Words(key));
-        (
-            found.and_then(|(name, value)| settings.count(name, value, system)),
-            default,
-        )
+        let limit = found.and_then(|(name, value)| settings.count(name, value, system));
+        // Spring Boot passes on only what is above 0.
+        (limit.filter(|limit| limit.value > 0), default)
     });
     let Some(origin) = open
         .0
@@ -159,7 +158,7 @@ fn add_cores_of_go(settings: &Settings, system: &mut System) {
     let Some(value) = settings.variable("GOMAXPROCS") else {
         return;
     };
-    let Some(count) = value.integer().filter(|count| *count > 0) else {
+    let Some(count) = value.count_unless_zero() else {
         return;
     };
     let service = system.service(&settings.program.service);

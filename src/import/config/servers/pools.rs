@@ -14,6 +14,10 @@ struct Library {
     /// Whether all that could change its defaults was imported.
     is_complete: fn(&Settings) -> bool,
     size: (Words, u32),
+    /// Whether a size of 0 is no limit. Otherwise the library refuses it.
+    may_be_unlimited: bool,
+    /// Whether a wait of 0 fails at once. Otherwise it has no end.
+    may_fail_at_once: bool,
     /// The names, the unit of a bare number and the default, both in nanoseconds.
     wait: (Words, f64, Option<f64>),
 }
@@ -25,6 +29,8 @@ const LIBRARIES: [Library; 3] = [
         is_used: |settings| settings.has_any("spring.r2dbc"),
         is_complete: |settings| settings.has_format(texts::SPRING),
         size: (Words("spring.r2dbc.pool.max-size"), 10),
+        may_be_unlimited: false,
+        may_fail_at_once: true,
         wait: (Words("spring.r2dbc.pool.max-acquire-time"), 1e6, None),
     },
     Library {
@@ -32,6 +38,8 @@ const LIBRARIES: [Library; 3] = [
         is_used: |settings| settings.has_any("spring.datasource"),
         is_complete: |settings| settings.has_format(texts::SPRING),
         size: (Words("spring.datasource.hikari.maximum-pool-size"), 10),
+        may_be_unlimited: false,
+        may_fail_at_once: false,
         wait: (
             Words("spring.datasource.hikari.connection-timeout"),
             1e6,
@@ -45,6 +53,8 @@ const LIBRARIES: [Library; 3] = [
         },
         is_complete: |_| true,
         size: (Words("default_pool_size $PGBOUNCER_DEFAULT_POOL_SIZE"), 20),
+        may_be_unlimited: true,
+        may_fail_at_once: false,
         wait: (
             Words("query_wait_timeout $PGBOUNCER_QUERY_WAIT_TIMEOUT"),
             1e9,
@@ -65,14 +75,21 @@ pub(super) fn add(settings: &Settings, system: &mut System) {
             library.name
         ))
     };
+    let usual_size = Sourced::new(library.size.1, default.clone());
     let size = match settings.find("", library.size.0) {
-        Some((name, value)) => settings.count(name, value, system),
-        None => Some(Sourced::new(library.size.1, default.clone())),
+        Some((name, value)) => match settings.count(name, value, system) {
+            Some(size) if size.value == 0 && !library.may_be_unlimited => {
+                system.doubt_at(value, malformed(name, "0"));
+                Some(usual_size)
+            }
+            size => size.map(Pool::size_of),
+        },
+        None => Some(usual_size),
     };
     let (names, bare, usual) = library.wait;
     let max_wait = match settings.find("", names) {
         Some((name, value)) => match nanos(&settings.text(value), bare) {
-            Some(wait) => (wait > 0.0).then(|| value.declares(wait)),
+            Some(wait) => (wait > 0.0 || library.may_fail_at_once).then(|| value.declares(wait)),
             None => {
                 system.doubt_at(value, malformed(name, value.peek()));
                 system

@@ -3,7 +3,8 @@
 use super::settings::Settings;
 use super::table::{NODE, SERVERS, TOMCAT};
 use super::texts;
-use crate::document::Node;
+use crate::document::unread::malformed;
+use crate::document::{Node, Notes};
 use system::notation::Words;
 use system::{Origin, Runtime, Sourced, System};
 
@@ -28,10 +29,8 @@ pub(super) struct Server {
     /// The same for modes that have one process, whatever `processes` says.
     pub(super) one_process_modes: &'static [(Words, Words, Mode)],
     pub(super) one_core: bool,
-    /// Whether 0 processes are one for each core of the machine.
-    pub(super) zero_is_all_cores: bool,
     /// The setting with the number of requests in a process above which it rejects new ones.
-    pub(super) rejects_above: Words,
+    pub(super) rejects_above: Count,
     /// If its threads are connections, and it refuses further ones: how many of them it keeps for administrators.
     pub(super) reserved_connections: Option<u32>,
     /// Whether options on its command line reach the application.
@@ -43,6 +42,50 @@ pub(super) struct Count {
     /// See [`Settings::find`].
     pub(super) names: Words,
     pub(super) default: Option<u32>,
+    pub(super) zero: Zero,
+}
+
+/// What a server makes of 0 processes or threads.
+#[derive(Clone, Copy)]
+pub(super) enum Zero {
+    /// It does not start.
+    Invalid,
+    /// The same as without the setting.
+    Default,
+    /// One for each core of the machine.
+    AllCores,
+    /// It starts, and serves no request.
+    Closed,
+}
+
+impl Count {
+    pub(super) const fn with_zero(self, zero: Zero) -> Self {
+        Self { zero, ..self }
+    }
+
+    /// The number in a setting; `None` if it is unknown.
+    fn read(
+        &self,
+        (name, node): (&str, &Node),
+        settings: &Settings,
+        system: &mut System,
+    ) -> Option<Sourced<u32>> {
+        let count = settings.count(name, node, system)?;
+        let value = match self.zero {
+            _ if count.value > 0 => count.value,
+            Zero::Invalid => {
+                system.doubt_at(node, malformed(name, "0"));
+                self.default?
+            }
+            Zero::Default => self.default?,
+            Zero::AllCores => return None,
+            Zero::Closed => {
+                system.set(&settings.program.service, "refuse", "{}", node.origin());
+                1
+            }
+        };
+        Some(node.declares(value))
+    }
 }
 
 /// How a process serves requests.
@@ -118,18 +161,18 @@ impl Server {
         let unknown = Sourced::assumed(1, "the number depends on the machine");
         let processes = match settings.find(self.prefix, self.processes.names) {
             _ if single.is_some() => chosen.map(|node| node.declares(1)),
-            Some((_, node)) if self.zero_is_all_cores && settings.text(node) == "0" => {
-                Some(unknown)
-            }
-            Some((name, node)) => settings.count(name, node, system).or(Some(unknown)),
+            Some(found) => self
+                .processes
+                .read(found, settings, system)
+                .or(Some(unknown)),
             None => default(&self.processes).or(Some(unknown)),
         };
         let threads = match settings.find(self.prefix, mode.threads.names) {
-            Some((name, node)) => settings.count(name, node, system),
+            Some(found) => mode.threads.read(found, settings, system),
             None => default(&mode.threads),
         };
-        if let Some((name, node)) = settings.find(self.prefix, self.rejects_above)
-            && let Some(limit) = settings.count(name, node, system)
+        if let Some(found) = settings.find(self.prefix, self.rejects_above.names)
+            && let Some(limit) = self.rejects_above.read(found, settings, system)
         {
             let all = limit
                 .value

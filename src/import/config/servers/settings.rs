@@ -230,7 +230,7 @@ impl<'a> Settings<'a> {
         command::expanded(value.str(), &value_of).trim().to_owned()
     }
 
-    /// A number, which is 1 at least. Any other value is a doubt, without its text.
+    /// A number, which may be 0. Any other value is a doubt, without its text.
     pub(super) fn count(
         &self,
         name: &str,
@@ -251,8 +251,7 @@ impl<'a> Settings<'a> {
             system.doubt_at(value, text);
             return None;
         };
-        // Puma without workers serves in its only process.
-        Some(value.declares(count.clamp(1, 1_000_000)))
+        Some(value.declares(count.min(1_000_000)))
     }
 }
 

@@ -1,18 +1,23 @@
 //! The servers that are known: how each is recognised, what its settings are called, and their defaults, as in the
 //! source of the version in its name, if it has one.
 
-use super::server::{Count, Mode, Server};
+use super::server::{Count, Mode, Server, Zero};
 use super::texts;
 use system::notation::Words;
 
 const fn count(names: &'static str, default: u32) -> Count {
-    let (names, default) = (Words(names), Some(default));
-    Count { names, default }
+    Count {
+        default: Some(default),
+        ..unset(names)
+    }
 }
 
 const fn unset(names: &'static str) -> Count {
-    let (names, default) = (Words(names), None);
-    Count { names, default }
+    Count {
+        names: Words(names),
+        default: None,
+        zero: Zero::Invalid,
+    }
 }
 
 const fn blocking(threads: Count) -> Mode {
@@ -41,8 +46,7 @@ const PLAIN: Server = Server {
     other_modes: &[],
     one_process_modes: &[],
     one_core: true,
-    zero_is_all_cores: false,
-    rejects_above: Words(""),
+    rejects_above: unset(""),
     passes_options: false,
     see: "",
 };
@@ -50,7 +54,7 @@ const PLAIN: Server = Server {
 const WORKER_CLASS: Words = Words("-k worker-class");
 const ANY_VALUE: Words = Words("");
 const CELERY_POOL: Words = Words("-P pool");
-const CELERY_THREADS: Count = unset("-c concurrency");
+const CELERY_THREADS: Count = unset("-c concurrency").with_zero(Zero::AllCores);
 const VIRTUAL: (Words, Words, Mode) = (
     Words("spring.threads.virtual.enabled"),
     Words("true"),
@@ -62,10 +66,9 @@ pub(super) const TOMCAT: Server = Server {
     marks: Words("server.tomcat spring.threads.virtual spring.mvc server.servlet"),
     format: texts::SPRING,
     prefers_file: true,
-    mode: blocking(count(
-        "server.tomcat.threads.max server.tomcat.max-threads",
-        200,
-    )),
+    mode: blocking(
+        count("server.tomcat.threads.max server.tomcat.max-threads", 200).with_zero(Zero::Default),
+    ),
     other_modes: &[VIRTUAL],
     one_core: false,
     passes_options: true,
@@ -80,7 +83,8 @@ pub(super) const NODE: Server = Server {
     processes: count(
         "$WEB_CONCURRENCY $WORKERS $CLUSTER_WORKERS $NODE_WORKERS",
         1,
-    ),
+    )
+    .with_zero(Zero::Default),
     passes_options: true,
     see: "the processes that cluster.fork starts",
     ..PLAIN
@@ -93,7 +97,7 @@ pub(super) static SERVERS: [Server; 21] = [
         programs: Words("celery"),
         prefix: "CELERY_WORKER_",
         // By default one for each core of the machine.
-        processes: unset("-c concurrency autoscale"),
+        processes: unset("-c concurrency autoscale").with_zero(Zero::AllCores),
         mode: blocking(count("", 1)),
         one_process_modes: &[
             (CELERY_POOL, Words("solo"), blocking(count("", 1))),
@@ -115,8 +119,8 @@ pub(super) static SERVERS: [Server; 21] = [
         file_options: Words("-c config"),
         prefers_file: true,
         prefix: "GUNICORN_",
-        processes: count("-w workers $WEB_CONCURRENCY", 1),
-        mode: blocking(count("threads", 1)),
+        processes: count("-w workers $WEB_CONCURRENCY", 1).with_zero(Zero::Closed),
+        mode: blocking(count("threads", 1).with_zero(Zero::Default)),
         other_modes: &[
             (
                 WORKER_CLASS,
@@ -137,8 +141,8 @@ pub(super) static SERVERS: [Server; 21] = [
         programs: Words("uvicorn fastapi"),
         marks: Words("UVICORN_"),
         prefix: "UVICORN_",
-        processes: count("workers $WEB_CONCURRENCY", 1),
-        rejects_above: Words("limit-concurrency"),
+        processes: count("workers $WEB_CONCURRENCY", 1).with_zero(Zero::Default),
+        rejects_above: unset("limit-concurrency").with_zero(Zero::Closed),
         see: "uvicorn --workers",
         ..PLAIN
     },
@@ -148,7 +152,7 @@ pub(super) static SERVERS: [Server; 21] = [
         format: texts::PYTHON,
         file_options: Words("-c config"),
         prefix: "HYPERCORN_",
-        processes: count("-w workers", 1),
+        processes: count("-w workers", 1).with_zero(Zero::Default),
         see: "hypercorn --workers",
         ..PLAIN
     },
@@ -167,7 +171,7 @@ pub(super) static SERVERS: [Server; 21] = [
         prefers_file: true,
         prefix: "UWSGI_",
         processes: count("-p processes workers", 1),
-        mode: blocking(count("threads", 1)),
+        mode: blocking(count("threads", 1).with_zero(Zero::Default)),
         other_modes: &[(Words("gevent"), ANY_VALUE, event_loop(unset("gevent")))],
         see: "uWSGI's processes and threads",
         ..PLAIN
@@ -176,7 +180,7 @@ pub(super) static SERVERS: [Server; 21] = [
         name: "Waitress 3.0",
         programs: Words("waitress-serve waitress"),
         prefix: "WAITRESS_",
-        mode: blocking(count("threads", 4)),
+        mode: blocking(count("threads", 4).with_zero(Zero::Closed)),
         see: "waitress-serve --threads",
         ..PLAIN
     },
@@ -187,7 +191,8 @@ pub(super) static SERVERS: [Server; 21] = [
         format: texts::UNICORN,
         file_options: Words("-c config-file"),
         prefix: "UNICORN_",
-        processes: count("worker_processes $UNICORN_WORKERS $WEB_CONCURRENCY", 1),
+        processes: count("worker_processes $UNICORN_WORKERS $WEB_CONCURRENCY", 1)
+            .with_zero(Zero::Closed),
         mode: blocking(count("", 1)),
         see: "Unicorn's worker_processes",
         ..PLAIN
@@ -200,7 +205,7 @@ pub(super) static SERVERS: [Server; 21] = [
         file_options: Words("-C config"),
         prefers_file: true,
         prefix: "PUMA_",
-        processes: count("-w workers $WEB_CONCURRENCY", 1),
+        processes: count("-w workers $WEB_CONCURRENCY", 1).with_zero(Zero::Default),
         mode: blocking(count(
             "-t threads $RAILS_MAX_THREADS $PUMA_MAX_THREADS $MAX_THREADS",
             5,
@@ -227,10 +232,10 @@ pub(super) static SERVERS: [Server; 21] = [
         name: "Jetty in Spring Boot 3.5",
         marks: Words("server.jetty"),
         format: "",
-        mode: blocking(count(
-            "server.jetty.threads.max server.jetty.max-threads",
-            200,
-        )),
+        mode: blocking(
+            count("server.jetty.threads.max server.jetty.max-threads", 200)
+                .with_zero(Zero::Default),
+        ),
         see: "server.jetty.threads.max",
         ..TOMCAT
     },
@@ -274,8 +279,7 @@ pub(super) static SERVERS: [Server; 21] = [
         programs: Words("pm2-runtime pm2-docker pm"),
         prefers_file: true,
         prefix: "PM2_",
-        processes: count("-i instances", 1),
-        zero_is_all_cores: true,
+        processes: count("-i instances", 1).with_zero(Zero::AllCores),
         see: "pm2 --instances",
         ..PLAIN
     },
@@ -285,7 +289,9 @@ pub(super) static SERVERS: [Server; 21] = [
         programs: Words("pgbouncer"),
         images: Words("pgbouncer"),
         format: texts::PGBOUNCER,
-        mode: event_loop(count("max_client_conn $PGBOUNCER_MAX_CLIENT_CONN", 100)),
+        mode: event_loop(
+            count("max_client_conn $PGBOUNCER_MAX_CLIENT_CONN", 100).with_zero(Zero::Closed),
+        ),
         see: "PgBouncer's max_client_conn",
         ..PLAIN
     },

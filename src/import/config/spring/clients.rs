@@ -40,8 +40,11 @@ impl Application<'_> {
             .find(|(name, _)| name.eq_ignore_ascii_case(unit));
         let wait = hc5
             .named("connectionRequestTimeout")
-            .positive(unit.map_or(60.0 * SECONDS, |(_, unit)| *unit));
-        client.feign_pool = (size.count().map(|count| size.declares(count)), wait);
+            .duration(unit.map_or(60.0 * SECONDS, |(_, unit)| *unit));
+        client.feign_pool = (
+            size.count_from_zero().map(|count| size.declares(count)),
+            wait,
+        );
         let is_chosen = hc5.get("enabled").is_true()
             || units::is_same_name(plain.get("factory").str(), "http-components");
         let is_off =
@@ -105,11 +108,16 @@ impl Application<'_> {
             (spring.at("jdbc.template").named("queryTimeout"), SECONDS),
             (jpa.at("jakarta.persistence.query.timeout"), MILLIS),
             (jpa.at("javax.persistence.query.timeout"), MILLIS),
-            (of_transaction, SECONDS),
         ];
-        if let Some(layer) = all.iter().find_map(|(node, unit)| {
-            Some(node.declares(format!("timeout: {}", node.positive(*unit)?)))
-        }) {
+        let mut times = all
+            .iter()
+            .filter_map(|(node, unit)| Some((*node, node.positive(*unit)?)));
+        // For a statement, 0 is no limit. A transaction then has no time left.
+        let time = times
+            .next()
+            .or_else(|| Some((of_transaction, of_transaction.strict_timeout(SECONDS)?)));
+        if let Some((node, time)) = time {
+            let layer = node.declares(format!("timeout: {time}"));
             system.service(self.name).client.layers.push((
                 Calls::Statements,
                 Slot::AttemptTimeout,

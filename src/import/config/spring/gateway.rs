@@ -94,7 +94,7 @@ impl Application<'_> {
             if !time.str().starts_with('-') {
                 (filters.settings).timeout(
                     Slot::AttemptTimeout,
-                    time.positive(MILLIS),
+                    time.strict_timeout(MILLIS),
                     time.origin(),
                 );
             }

@@ -168,7 +168,8 @@ impl Application<'_> {
                 .named("readTimeout")
                 .or(clients.get("default").named("readTimeout"));
             if time.exists() {
-                settings.timeout(Slot::AttemptTimeout, time.positive(MILLIS), time.origin());
+                // A time of 0 is no limit, and keeps that of all clients away.
+                settings.timeout(Slot::AttemptTimeout, time.duration(MILLIS), time.origin());
             } else {
                 settings.or_default(Slot::AttemptTimeout, "timeout: 60s", "Feign 13");
             }

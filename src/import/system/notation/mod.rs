@@ -15,6 +15,6 @@ pub use flow_map::FlowMap;
 pub use numbers::{digits, duration, percent};
 pub use recordings::{Words, status};
 pub use settings::{
-    Balancer, MAX_COUNT, attempts, delay_fault, error_fault, exponential, outcome_list, probes,
-    sequential_probes,
+    AT_ONCE_NS, Balancer, MAX_COUNT, attempts, delay_fault, error_fault, exponential, outcome_list,
+    probes, sequential_probes,
 };

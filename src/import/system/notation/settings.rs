@@ -8,6 +8,9 @@ use std::fmt::{self, Display};
 /// The largest weight, limit or count that a model takes. As a limit, it stands for none.
 pub const MAX_COUNT: u32 = 1_000_000;
 
+/// The shortest timeout of a model. It stands for one of 0 that expires at once.
+pub const AT_ONCE_NS: f64 = 1.0;
+
 impl FlowMap {
     /// Adds the times of an outlier ejection. The longest is 300 s or, if that is more, the first (Envoy's
     /// `max_ejection_time`).

@@ -29,7 +29,7 @@ pub fn bytes(text: &str) -> Option<f64> {
             .map_or((text, 1.0), |number| (number, 1e-3)),
     };
     let bytes = number.parse::<f64>().ok()? * scale;
-    (1.0..1e18).contains(&bytes).then_some(bytes)
+    (bytes == 0.0 || (1.0..1e18).contains(&bytes)).then_some(bytes)
 }
 
 /// Memory in Docker, whose units are all powers of 1024: `512m`, `1gb`, `1.5GiB`.

@@ -158,6 +158,15 @@ fn an_illegal_value_that_the_file_has_already_does_not_stop_other_edits() {
 }
 
 #[test]
+fn spring_gets_no_bulkhead_without_a_place() {
+    let text =
+        "spring.application.name: web\nresilience4j.bulkhead.instances.pay.maxConcurrentCalls: 5\n";
+    let set = "policies.to-pay.bulkhead.max_concurrent=0";
+    let exported = export(&[("application.yml", text)], set);
+    assert_eq!((&*exported.diff, exported.by_hand.len()), ("", 1));
+}
+
+#[test]
 fn a_bucket_is_filled_at_most_every_50_ms() {
     let filter = "http_filters:
           - name: envoy.filters.http.local_ratelimit

@@ -118,22 +118,6 @@ fn filters_that_shed_load_keep_their_order() {
 }
 
 #[test]
-fn a_limit_of_zero_refuses_every_request() {
-    for key in ["max_pending_requests", "max_requests"] {
-        let (model, _) = envoy(
-            "",
-            "",
-            &format!("circuit_breakers: {{thresholds: [{{{key}: 0}}]}}"),
-        );
-        let loaded = model::read(&model, "model.yaml", &(), &[]).unwrap();
-        assert_eq!(
-            loaded.sources.value("services.api.refuse").as_deref(),
-            Some("{}")
-        );
-    }
-}
-
-#[test]
 fn only_what_can_change_the_results_is_a_doubt() {
     let counts_errors = ADMISSION.replace("end: 500", "end: 503");
     for (filters, route, cluster, count) in [

@@ -252,7 +252,7 @@ fn a_probe_takes_no_longer_than_the_pause_to_the_next_one() {
 
 /// Found by fuzzing: the model could not be read.
 #[test]
-fn a_time_of_zero_is_no_limit() {
+fn a_time_of_zero_gives_a_valid_model() {
     let haproxy = "defaults\n  timeout server 0\nbackend shop\n  server a shop:80 check inter 0s\n";
     let (model, _) = imported(&[("haproxy.cfg", haproxy)]);
     has(&model, &["health_check: {interval: 2s"]);
