@@ -143,7 +143,7 @@ pub(crate) fn read(
                 return added.map(Content::Other);
             }
         }
-        let text = text(&mut (&*start).chain(content))
+        let text = text(name, &mut (&*start).chain(content))
             .inspect_err(|why| configuration.add_undecodable(name, why))
             .map_err(ParseError::of_file)?;
         if text.trim().is_empty() {
@@ -170,7 +170,7 @@ pub(crate) fn read(
 }
 
 /// The whole content of a file that has no traces.
-pub(crate) fn text(content: &mut dyn BufRead) -> Result<String, String> {
+pub(crate) fn text(name: &str, content: &mut dyn BufRead) -> Result<String, String> {
     let mut bytes = Vec::new();
     let read = content.take(MAX_BYTES + 1).read_to_end(&mut bytes);
     read.map_err(|error| error.to_string())?;
@@ -180,7 +180,15 @@ pub(crate) fn text(content: &mut dyn BufRead) -> Result<String, String> {
             MAX_BYTES >> 20
         ));
     }
+    if config::is_properties_file(name) {
+        bytes = latin1(&bytes).into_bytes();
+    }
     table::decode(&bytes).map_err(|why| why.to_string())
+}
+
+/// ISO-8859-1 has the first 256 characters of Unicode.
+pub(crate) fn latin1(bytes: &[u8]) -> String {
+    bytes.iter().copied().map(char::from).collect()
 }
 
 /// Whether a file that begins like this contains spans.

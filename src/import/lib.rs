@@ -144,7 +144,7 @@ impl Options<'_> {
         let why =
             |error: io::Error| (error.kind() != io::ErrorKind::NotFound).then(|| error.to_string());
         let mut content = self.open.ok_or(None)?(path).map_err(why)?;
-        input::text(&mut content).map_err(Some)
+        input::text(path, &mut content).map_err(Some)
     }
 }
 

@@ -1,7 +1,7 @@
 //! The formats of settings of callers and proxies, and how each is recognised.
 
-use super::document::Node;
 use super::document::unread::harmless;
+use super::document::{Node, ParseError};
 use super::files::Format;
 use super::{dotnet, envoy, grpc, haproxy, kafka, nginx, servers, spring};
 use system::notation::Words;
@@ -53,33 +53,45 @@ pub(super) fn of_lines(text: &str) -> Option<(Node, &'static Format)> {
     if has(nginx::is_typical) {
         return Some((nginx::parse(text), &NGINX));
     }
-    let is_setting = |line: &str| {
-        const STARTS: Words = Words(
-            "resilience4j. spring. eureka. feign. server.tomcat. server.jetty. server.undertow. hystrix. ribbon. zuul. dubbo.",
-        );
-        let key = line
-            .split_once('=')
-            .or(line.split_once(" : "))
-            .map_or("", |(key, _)| key.trim_end());
+    let keys = text.lines().filter_map(|line| {
+        let (key, _) = line.split_once('=').or(line.split_once(" : "))?;
         // With a colon before it, the sign is in a value of YAML.
-        !key.contains(':') && STARTS.begin(key)
-    };
-    if has(is_setting) {
-        let format = if has(|line| line.starts_with("resilience4j.")) {
-            &RESILIENCE4J
-        } else {
-            &SPRING
-        };
-        return Some((spring::properties(text), format));
-    }
-    if has(kafka::is_typical) {
-        return Some(of_kafka(text));
+        (!key.contains(':')).then_some(key.trim())
+    });
+    if format_of_keys(&Vec::from_iter(keys)).is_some() {
+        return of_properties("", text).ok()?;
     }
     servers::parse(text)
 }
 
-pub(super) fn of_kafka(text: &str) -> (Node, &'static Format) {
-    (kafka::flat(&spring::properties(text)), &kafka::FORMAT)
+/// The content of a properties file, if its keys or its name show its format.
+pub(super) fn of_properties(
+    name: &str,
+    text: &str,
+) -> Result<Option<(Node, &'static Format)>, ParseError> {
+    let documents = spring::properties(text)?;
+    let flat = kafka::flat(&documents);
+    let keys = Vec::from_iter(flat.entries().iter().map(|(key, _)| &**key));
+    let by_name = kafka::part_by_name(name).map(|_| &kafka::FORMAT);
+    Ok(format_of_keys(&keys).or(by_name).map(|format| {
+        let is_of_kafka = std::ptr::eq(format, &kafka::FORMAT);
+        (if is_of_kafka { flat } else { documents }, format)
+    }))
+}
+
+fn format_of_keys(keys: &[&str]) -> Option<&'static Format> {
+    const OF_SPRING: Words = Words(
+        "spring. eureka. feign. server.tomcat. server.jetty. server.undertow. hystrix. ribbon. zuul. dubbo.",
+    );
+    if keys.iter().any(|key| key.starts_with("resilience4j.")) {
+        Some(&RESILIENCE4J)
+    } else if keys.iter().any(|key| OF_SPRING.begin(key)) {
+        Some(&SPRING)
+    } else if keys.iter().any(|key| kafka::is_typical(key)) {
+        Some(&kafka::FORMAT)
+    } else {
+        None
+    }
 }
 
 /// The settings in a document of YAML or JSON, if their format is known.

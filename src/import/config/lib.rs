@@ -42,7 +42,7 @@ pub mod keys {
 }
 
 pub use document::{Node, ParseError, Value as NodeValue, yaml};
-pub use recognition::{NOTHING_KNOWN, is_settings_file};
+pub use recognition::{NOTHING_KNOWN, is_properties_file, is_settings_file};
 
 use document::unread;
 use files::{Caller, Files};

@@ -2,7 +2,7 @@
 
 use super::document::{Node, ParseError, variables, yaml};
 use super::files::{Caller, Format, file_name};
-use super::{Configuration, compose, formats, inventory, kafka, mesh, templates};
+use super::{Configuration, compose, formats, inventory, mesh, templates};
 use system::notation::Words;
 
 /// Why a file without any known content is refused.
@@ -18,6 +18,11 @@ pub fn is_settings_file(name: &str) -> bool {
         .rsplit('.')
         .next()
         .is_some_and(|ending| ENDINGS.has(ending))
+}
+
+/// Whether a file is one for `java.util.Properties`, which is in ISO-8859-1.
+pub fn is_properties_file(name: &str) -> bool {
+    name.ends_with(".properties")
 }
 
 impl Configuration {
@@ -59,10 +64,15 @@ impl Configuration {
             self.compose.add_variables(name, text);
             return Ok("variables");
         }
-        let by_name = || kafka::part_by_name(name).map(|_| formats::of_kafka(text));
+        if is_properties_file(name) {
+            let (document, format) = formats::of_properties(name, text)?
+                .ok_or_else(|| ParseError::of_file(NOTHING_KNOWN))?;
+            self.add_caller(file, document, format);
+            return Ok(format.name);
+        }
         // In YAML, the lines of another format are only a value.
         if !templates::is_yaml(name)
-            && let Some((document, format)) = formats::of_lines(text).or_else(by_name)
+            && let Some((document, format)) = formats::of_lines(text)
         {
             // Other formats are programs, whose braces may mean anything.
             if format.proxy.is_some() {

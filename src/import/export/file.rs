@@ -2,6 +2,7 @@
 
 use super::record::Role;
 use super::secrets;
+use crate::input;
 use system::notation::checksum;
 
 /// The unchanged lines around a change, where they hold no secret.
@@ -20,6 +21,7 @@ pub(super) struct File {
     /// Whether a program has made it of other files.
     pub(super) is_rendered: bool,
     has_mark: bool,
+    is_latin1: bool,
 }
 
 #[derive(Clone, PartialEq)]
@@ -77,15 +79,22 @@ impl File {
             "managed-by: kustomize",
             "config.kubernetes.io/origin",
         ];
-        let text = crate::input::text(&mut &*bytes)?;
         let plain = bytes.strip_prefix(BYTE_ORDER_MARK.as_bytes());
+        let content = plain.unwrap_or(bytes);
+        let text = input::text(name, &mut &*content)?;
+        let is_latin1 = config::is_properties_file(name);
+        let is_verbatim = if is_latin1 {
+            input::latin1(content) == text
+        } else {
+            content == text.as_bytes()
+        };
         let obstacle = if text.contains("type.googleapis.com/envoy.admin.") {
             Some(
                 "is a dump of a running Envoy, which reads other files or a management server: change it there",
             )
         } else if checksum::of_file(&text) != *sum {
             Some("has changed since the import: import it again, or change it there")
-        } else if plain.unwrap_or(bytes) != text.as_bytes() {
+        } else if !is_verbatim {
             Some("is not in UTF-8, so a diff does not apply to it: change it there")
         } else {
             None
@@ -104,7 +113,13 @@ impl File {
             obstacle,
             is_rendered: name == "-" || is_marked && text.contains("apiVersion"),
             has_mark: plain.is_some(),
+            is_latin1,
         })
+    }
+
+    /// Whether a diff, which is in UTF-8, has the same bytes for a line as the file.
+    pub(super) fn can_show(&self, line: &str) -> bool {
+        !self.is_latin1 || line.is_ascii()
     }
 
     /// The unified diff that gives it these lines, and whether `git apply` needs `--unidiff-zero`: it takes a change
@@ -115,7 +130,9 @@ impl File {
         let hidden = secrets::doubtful(&self.lines);
         let mut is_shown = Vec::from_iter((0..new.len()).map(is_changed));
         for at in (0..new.len()).filter(|at| is_changed(*at)) {
-            let is_open = |at: &usize| is_changed(*at) || !hidden[new[*at].number - 1];
+            let is_open = |at: &usize| {
+                is_changed(*at) || !hidden[new[*at].number - 1] && self.can_show(&new[*at].text)
+            };
             let before = (0..at).rev().take(CONTEXT).take_while(is_open);
             let after = (at + 1..new.len()).take(CONTEXT).take_while(is_open);
             before.chain(after).for_each(|at| is_shown[at] = true);

@@ -38,7 +38,7 @@ pub struct Exporter(Record);
 pub struct Exported {
     /// A unified diff of the files, for `git apply`; empty if none changes.
     pub diff: String,
-    /// Whether git needs `--unidiff-zero`, since a line behind a change may hold a secret and is left out.
+    /// Whether git needs `--unidiff-zero`, since a line behind a change may hold a secret or is in another encoding, and is left out.
     pub lacks_context: bool,
     /// What the diff changes.
     pub changes: Vec<Change>,

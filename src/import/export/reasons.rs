@@ -32,6 +32,17 @@ pub(super) fn obstacle(files: &[File], edit: &Edit, before: &[Line]) -> Option<S
         ));
     }
     let file = &files[edit.file];
+    for (at, text) in &edit.lines {
+        let old = &before[*at].text;
+        // A line stays out of the diff if others are only added behind it.
+        let is_kept = old.ends_with('\n') && text.starts_with(old);
+        if !is_kept && !file.can_show(old) {
+            let action = action(edit);
+            return Some(format!(
+                "{place} is not ASCII, so a diff would not apply: {action}"
+            ));
+        }
+    }
     Some(format!(
         "{} {}. At {place}, {}",
         file.path,

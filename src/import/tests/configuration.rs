@@ -233,7 +233,7 @@ resilience4j:
 spring.application.name=shop
 resilience4j.retry.configs.default.max-attempts=5
 resilience4j.retry.configs.default.wait-duration=200
-resilience4j.retry.instances.stock.max-attempts=\"2\"
+resilience4j.retry.instances.stock.max-attempts=2
 resilience4j.circuitbreaker.configs.strict.sliding-window-size=20
 resilience4j.circuitbreaker.configs.strict.wait-duration-in-open-state=3s
 resilience4j.circuitbreaker.instances.stock.base-config=strict

@@ -17,9 +17,8 @@ const COMMON: Words = Words(
     "retries batch.size request.timeout.ms session.timeout.ms heartbeat.interval.ms retry.backoff.ms",
 );
 
-/// Whether a line shows that its file is one of Kafka's.
-pub(crate) fn is_typical(line: &str) -> bool {
-    let key = line.split_once('=').map_or("", |(key, _)| key.trim_end());
+/// Whether a key shows that its file is one of Kafka's.
+pub(crate) fn is_typical(key: &str) -> bool {
     TYPICAL.has(key) || !COMMON.has(key) && KAFKA_KEYS.iter().any(|row| row.1 == key)
 }
 

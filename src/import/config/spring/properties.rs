@@ -1,57 +1,51 @@
 //! Settings in properties files (`java.util.Properties`), or with dots in their keys, as a tree.
 
-use crate::document::{Node, Value};
+use crate::document::{Node, ParseError, Value};
+use java_properties::{LineContent, PropertiesIter};
 use sorted::Order;
 use system::notation::units::is_same_name;
 
 /// The most parts of a key; further dots are a part of the last one.
 const MAX_DEPTH: usize = 40;
+const BROKEN_ESCAPE: &str =
+    "`\\u` needs the four hexadecimal digits of a whole character; write a backslash as `\\\\`";
 
 /// The documents of a properties file, as a list of the trees that the same settings have in YAML.
-pub(crate) fn properties(text: &str) -> Node {
-    let mut documents = vec![Node::default()];
-    let mut lines = (1..).zip(text.lines());
-    while let Some((number, line)) = lines.next() {
-        if matches!(line.trim_end(), "#---" | "!---") {
-            documents.push(Node::default());
-        }
-        let mut line = line.trim_start().to_owned();
-        if line.is_empty() || line.starts_with(['#', '!']) {
-            continue;
-        }
-        while line.bytes().rev().take_while(|b| *b == b'\\').count() % 2 == 1 {
-            line.pop();
-            line += lines.next().map_or("", |(_, next)| next.trim_start());
-        }
-        let end = line.find(['=', ':', ' ', '\t']).unwrap_or(line.len());
-        let (key, rest) = (&line[..end], line[end..].trim_start());
-        let value = rest.strip_prefix(['=', ':']).unwrap_or(rest).trim();
-        let value = Value::Text(unescaped(value.trim_matches('"')));
-        if let Some(document) = documents.last_mut() {
-            insert(document, key, Node::new(number, value));
+pub(crate) fn properties(text: &str) -> Result<Node, ParseError> {
+    let lines = Vec::from_iter(text.lines());
+    let written = |number: usize| {
+        lines
+            .get(number.wrapping_sub(1))
+            .copied()
+            .unwrap_or_default()
+    };
+    let mut documents = Vec::new();
+    let mut document = Node::default();
+    for line in PropertiesIter::new_with_encoding(text.as_bytes(), encoding_rs::UTF_8) {
+        let line = match line {
+            Ok(line) => line,
+            Err(error) => {
+                let number = error.line_number().unwrap_or(0);
+                // Unlike Java, the library also resolves the escapes in comments.
+                if written(number).trim_start().starts_with(['#', '!']) {
+                    continue;
+                }
+                return Err(ParseError::at(number, BROKEN_ESCAPE));
+            }
+        };
+        let number = line.line_number();
+        if let LineContent::KVPair(key, value) = line.content() {
+            // Spring's converters and Kafka ignore spaces around a value.
+            let value = Value::Text(value.trim().to_owned());
+            insert(&mut document, key, Node::new(number, value));
+        } else if matches!(written(number).trim_end(), "#---" | "!---") {
+            documents.push(std::mem::take(&mut document));
         }
     }
+    documents.push(document);
     documents.retain(|document| !document.entries().is_empty());
     documents.iter_mut().for_each(index_lists);
-    Node::new(1, Value::List(documents))
-}
-
-fn unescaped(text: &str) -> String {
-    let mut plain = String::new();
-    let mut chars = text.chars();
-    while let Some(c) = chars.next() {
-        plain.extend(match (c, (c == '\\').then(|| chars.next()).flatten()) {
-            (_, Some('u')) => {
-                let digits: String = chars.by_ref().take(4).collect();
-                u32::from_str_radix(&digits, 16)
-                    .ok()
-                    .and_then(char::from_u32)
-            }
-            (_, Some('n' | 't' | 'r' | 'f')) => Some(' '),
-            (c, escaped) => escaped.or(Some(c)),
-        });
-    }
-    plain
+    Ok(Node::new(1, Value::List(documents)))
 }
 
 /// The same settings with `a.b: c` written as `a: {b: c}`: Spring takes both.

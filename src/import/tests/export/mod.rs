@@ -2,6 +2,7 @@
 
 mod additions;
 mod earlier;
+mod encoding;
 mod eureka;
 mod kafka;
 mod legal;

@@ -5,6 +5,7 @@ mod containers;
 mod dotnet;
 mod grpc;
 mod kafka;
+mod properties;
 mod resilience4j;
 mod spans;
 mod spring;
