@@ -134,6 +134,19 @@ while read -r verb rest; do case $verb in new) echo ok $ANSWER;; admit) echo pas
 }
 
 #[test]
+fn a_log_lacks_the_command_of_a_plugin_that_fails() {
+    let model = "
+policies: {p: [custom: {implementation: idle}]}
+services: {web: {endpoints: {get: [compute: 5ms]}}}
+workloads: {users: {target: web.get, policy: p, arrivals: {poisson: {rate: 20/s}}}}";
+    let dir = folder(&[("m.yaml", model)]);
+    let line = ["run", "m.yaml", "--plugin=idle=TOKEN=FAKE false"];
+    let (out, errors) = stormglass(dir.path(), &line, 1);
+    assert!(errors.contains("`idle`"), "{errors}");
+    assert!(!(out + &errors).contains(MARK), "{errors}");
+}
+
+#[test]
 fn no_error_quotes_a_file_outside_of_the_folder() {
     let experiment = "{model: ../private.env, vary: {run.work: [1, 2]}}";
     let dir = folder(&[("shop/e.yaml", experiment), ("times.csv", "ms\n1\n2\n")]);

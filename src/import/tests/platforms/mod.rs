@@ -39,7 +39,7 @@ fn deployment(name: &str, replicas: u32, pod: &str) -> String {
 }
 
 /// The same with one container that has these keys.
-fn single(name: &str, replicas: u32, keys: &str) -> String {
+pub(crate) fn single(name: &str, replicas: u32, keys: &str) -> String {
     deployment(
         name,
         replicas,

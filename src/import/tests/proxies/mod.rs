@@ -24,7 +24,7 @@ fn services(model: &str) -> Vec<&str> {
 }
 
 /// The layers of the policy with which an endpoint is called, without their comments.
-fn layers<'a>(model: &'a str, target: &str) -> Vec<&'a str> {
+pub(crate) fn layers<'a>(model: &'a str, target: &str) -> Vec<&'a str> {
     let call = model.split(&format!("call: {target}")).nth(1);
     let call = call.unwrap_or_else(|| panic!("nothing calls {target}:\n{model}"));
     let Some(policy) = call.strip_prefix(", policy: ") else {

@@ -1,6 +1,6 @@
 //! Secrets in the values of configuration files: each value of a sample of every format gets one in turn.
 
-use super::{leak, said};
+use super::{leak, model_of, said};
 use regex_lite::Regex;
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -8,15 +8,21 @@ use std::path::Path;
 const TOKEN: &str = "x9QpLm2Vw7RtZk3Hb6Jd";
 const PASSWORD: &str = "marmalade";
 
-/// What a value may become, with a secret in it.
-fn with_secrets(value: &str) -> [String; 3] {
+/// What a value may become, with a secret in it. Any other text in its place may be a declared name.
+fn with_secrets(value: &str) -> Vec<String> {
     let (scheme, address) = value.split_once("://").unwrap_or(("https", value));
-    let in_path = format!("{}/{TOKEN}?pw={PASSWORD}", value.trim_end_matches('/'));
-    [
+    let stem = value.trim_end_matches('/');
+    let mut all = vec![
         format!("{scheme}://bob:{PASSWORD}@{address}"),
-        in_path,
-        TOKEN.to_owned(),
-    ]
+        format!("{stem}/a?pw={PASSWORD}"),
+    ];
+    if value.contains("://") {
+        all.push(format!("{stem}/{TOKEN}"));
+    }
+    if value.starts_with(|c: char| c.is_ascii_digit()) {
+        all.push(TOKEN[..12].to_owned());
+    }
+    all
 }
 
 /// The lines that show a secret if it is in one of the values of a file.
@@ -79,4 +85,24 @@ fn none_comes_through_a_library() {
     assert_no_leak(
         "application.yml application.properties ledger/application.yml appsettings.json grpc.json",
     );
+}
+
+#[test]
+fn no_literal_of_nginx_becomes_a_name_or_a_note() {
+    let nginx = "limit_req_zone \"marmalade$binary_remote_addr\" zone=z:1m rate=5r/s;
+        limit_conn_zone ${remote_addr}:marmalade zone=c:1m;
+        server {
+          location / { limit_req zone=z; limit_conn c 5; proxy_pass http://web; }
+          location /hook/ { proxy_pass http://web/services/marmalade/; proxy_read_timeout 5s; }
+          location /pay/ { set $key marmalade; proxy_pass https://$key.pay.example.com/; }
+          location /stock/ { set $to stock:80; proxy_pass http://$to; }
+        }";
+    let files = [("nginx.conf", nginx)];
+    let said = said(&files);
+    assert_eq!(leak(&said, PASSWORD), None);
+    crate::common::has(&said, &["`$binary_remote_addr`", "web.hook"]);
+    let services = model_of(&files).services;
+    let mut names: Vec<_> = services.iter().map(|service| &*service.name).collect();
+    names.sort();
+    assert_eq!(names, ["key-pay-example-com", "nginx", "stock", "web"]);
 }
