@@ -4,6 +4,7 @@ use crate::exit::Exit;
 use crate::terminal;
 use adapters::plugin::{Failure, Plugin};
 use api::Project;
+use std::io::{self, IsTerminal};
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
@@ -125,6 +126,16 @@ pub(crate) fn stop() {
     all().iter().for_each(|plugin| plugin.stop());
 }
 
+/// A failure, with the plugin's command if it goes to a terminal: a log is read by others than the user who has typed that.
+fn explained(failure: &Failure) -> String {
+    match all().iter().rfind(|plugin| plugin.name() == failure.plugin) {
+        Some(plugin) if io::stderr().is_terminal() => {
+            format!("{failure}\n  its command is: {}", plugin.command())
+        }
+        _ => failure.to_string(),
+    }
+}
+
 /// Runs a command, which the failure of a plugin may end at any point, and then ends all plugins.
 pub(crate) fn around(command: impl FnOnce() -> Exit) -> Exit {
     let ended = catch_unwind(AssertUnwindSafe(command));
@@ -133,7 +144,7 @@ pub(crate) fn around(command: impl FnOnce() -> Exit) -> Exit {
         Ok(_) if crate::interrupt::has_come() => {
             Exit::Interrupted(Some("stopped while waiting for a plugin".to_owned()))
         }
-        Ok(failure) => Exit::Failed(failure.to_string()),
+        Ok(failure) => Exit::Failed(explained(&failure)),
         Err(panic) => resume_unwind(panic),
     });
     for plugin in all()

@@ -42,13 +42,17 @@ pub struct Plugin {
     failure: OnceLock<Failure>,
 }
 
-/// Why a plugin cannot be used any more.
+/// Why a plugin cannot be used any more. It lacks the command, which may have secrets in it.
 #[derive(Clone, Debug)]
-pub struct Failure(String);
+pub struct Failure {
+    /// The name of the plugin.
+    pub plugin: String,
+    why: String,
+}
 
 impl fmt::Display for Failure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.0)
+        write!(f, "the plugin `{}` {}", self.plugin, self.why)
     }
 }
 
@@ -104,9 +108,7 @@ impl Plugin {
 
     /// Ends its processes, and all that they have started.
     pub fn stop(&self) {
-        let _ = self
-            .failure
-            .set(Failure(format!("the plugin `{}` was stopped", self.name)));
+        self.first_failure("was stopped".to_owned());
         let processes = std::mem::take(&mut *locked(&self.processes));
         processes.values().for_each(|process| process.close());
         processes.values().for_each(|process| process.stop());
@@ -185,13 +187,13 @@ impl Plugin {
 
     #[cold]
     fn fail(&self, why: String) -> ! {
-        let (name, command) = (&self.name, &self.command);
-        let failure = || {
-            Failure(format!(
-                "the plugin `{name}` {why}\n  its command is: {command}"
-            ))
-        };
-        std::panic::resume_unwind(Box::new(self.failure.get_or_init(failure).clone()))
+        std::panic::resume_unwind(Box::new(self.first_failure(why).clone()))
+    }
+
+    /// Records a failure, unless there was one before.
+    fn first_failure(&self, why: String) -> &Failure {
+        let plugin = self.name.clone();
+        self.failure.get_or_init(|| Failure { plugin, why })
     }
 }
 
