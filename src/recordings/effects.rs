@@ -71,7 +71,7 @@ pub fn of_statement(statement: &str) -> Option<EndpointKind> {
     }
 }
 
-fn of_command(command: &str) -> Option<EndpointKind> {
+pub(crate) fn of_command(command: &str) -> Option<EndpointKind> {
     let lists = [
         (READ_COMMANDS, Read),
         (IDEMPOTENT_COMMANDS, IdempotentWrite),

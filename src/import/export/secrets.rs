@@ -1,7 +1,7 @@
 //! The lines that a diff must not show.
 
 use super::file::Line;
-use recordings::redact;
+use recordings::naming::{self, path};
 use system::notation::Words;
 
 /// Parts of names that are only those of secrets.
@@ -140,7 +140,7 @@ fn has_login(text: &str) -> bool {
     })
 }
 
-/// Whether the filter of names would take something out of an address or a path in a line.
+/// Whether an address or a path in a line has a login, a query or a key, or is a mail address.
 fn has_secret_in_address(text: &str) -> bool {
     let words = text.split([' ', '\t', '"', '\'', ',', ';']);
     // The name of a variable or of a flag may come first.
@@ -150,7 +150,12 @@ fn has_secret_in_address(text: &str) -> bool {
     });
     let mut addresses =
         values.filter(|it| it.starts_with('/') || it.contains("://") || it.contains('@'));
-    addresses.any(|address| !address.contains("@sha256:") && redact::name(address) != address)
+    addresses.any(|address| {
+        let has_secret = naming::declared(address) != address
+            || naming::is_mail_address(address)
+            || path::has_key(address);
+        has_secret && !address.contains("@sha256:")
+    })
 }
 
 /// Whether a word is long, and has letters and digits mixed as keys have them.

@@ -118,7 +118,8 @@ impl Samples {
         times.retain(|_, times| median(std::mem::take(times)).is_some_and(|ms| ms <= HELPER_MS));
         requests.retain(|request| !times.contains_key(&request.kind));
         let helpers = kinds.iter().filter(|(_, kind)| times.contains_key(kind));
-        helpers.map(|(label, _)| label.clone()).collect()
+        let helpers: Vec<_> = helpers.map(|(label, _)| (&**label, 0.0)).collect();
+        system::notation::requests::settled(&helpers).names
     }
 
     fn finish(mut self, is_cut_off: bool) -> Log {

@@ -9,7 +9,7 @@ use super::{Found, NO_REQUEST, Table};
 use std::collections::BTreeMap;
 use std::io::BufRead;
 use system::notation::bisect;
-use system::notation::requests;
+use system::notation::requests::{self, RequestNames};
 use system::{LoadStep, Pace, ParseError, StepRequests};
 
 pub(super) const STATS: [&str; 7] = [
@@ -62,12 +62,13 @@ fn requests(
     [method, name]: &[String; 2],
     [count, failed, ms]: Totals,
     quantiles_ms: Quantiles,
+    names: &mut RequestNames,
 ) -> StepRequests {
     StepRequests {
         name: if is_all(method, name) {
             String::new()
         } else {
-            requests::of_request(method, name)
+            names.read(method, name)
         },
         count,
         failed: failed.min(count),
@@ -75,6 +76,18 @@ fn requests(
         quantiles_ms,
         ..StepRequests::default()
     }
+}
+
+/// Gives all requests their final names, and returns the notes about those.
+fn settle_names(steps: &mut [LoadStep]) -> Vec<String> {
+    let all = steps.iter().flat_map(|step| &step.requests);
+    let counted: Vec<_> = all.map(|kind| (&*kind.name, kind.count)).collect();
+    let settled = requests::settled(&counted);
+    let all = steps.iter_mut().flat_map(|step| &mut step.requests);
+    for (kind, name) in all.zip(settled.names) {
+        kind.name = name;
+    }
+    settled.notes.into_iter().collect()
 }
 
 fn is_all(method: &str, name: &str) -> bool {
@@ -86,13 +99,18 @@ pub(super) fn stats(content: &mut dyn BufRead) -> Result<Found, ParseError> {
     let (mut table, [count, failed, name, method, mean, rate, shortest]) =
         Table::new(content, STATS)?;
     let (mut step, mut all_rates) = (LoadStep::default(), 0.0);
+    let mut names = RequestNames::default();
     while table.next()? {
         let name = [method, name].map(|at| table.text(at).to_owned());
         let count = table.whole(count)?;
         if count > 0.0 && !is_all(&name[0], &name[1]) {
             let totals = [count, table.whole(failed)?, count * table.number(mean)?];
-            step.requests
-                .push(requests(&name, totals, quantiles(&table, shortest)?));
+            step.requests.push(requests(
+                &name,
+                totals,
+                quantiles(&table, shortest)?,
+                &mut names,
+            ));
             step.seconds += count;
             all_rates += table.number(rate)?;
         }
@@ -105,9 +123,11 @@ pub(super) fn stats(content: &mut dyn BufRead) -> Result<Found, ParseError> {
     let notes = [note]
         .into_iter()
         .chain(table.is_cut_off.then_some(CUT_OFF));
+    let mut steps = vec![step];
+    let of_names = settle_names(&mut steps);
     Ok(Found {
-        steps: vec![step],
-        notes: notes.map(str::to_owned).collect(),
+        steps,
+        notes: notes.map(str::to_owned).chain(of_names).collect(),
         during: None,
     })
 }
@@ -171,6 +191,7 @@ pub(super) fn history(content: &mut dyn BufRead) -> Result<Found, ParseError> {
     };
     let ticks = Vec::from_iter(all.windows(2).map(tick));
     let mut steps = Vec::new();
+    let mut names = RequestNames::default();
     for range in stretches::steady(&ticks) {
         let (from, to) = (all[range.start].time, all[range.end].time);
         let mut step = LoadStep {
@@ -190,8 +211,9 @@ pub(super) fn history(content: &mut dyn BufRead) -> Result<Found, ParseError> {
             let quantiles = [0.5, 0.95]
                 .into_iter()
                 .filter_map(|share| Some((share, pooled(&windows, share)?)));
-            step.requests
-                .extend((totals[0] > 0.0).then(|| requests(name, totals, quantiles.collect())));
+            step.requests.extend(
+                (totals[0] > 0.0).then(|| requests(name, totals, quantiles.collect(), &mut names)),
+            );
         }
         let users = ticks[range.clone()]
             .iter()
@@ -209,9 +231,10 @@ pub(super) fn history(content: &mut dyn BufRead) -> Result<Found, ParseError> {
         table.is_cut_off.then(|| CUT_OFF.to_owned()),
     ];
     let during = Some((all[0].time, all[all.len() - 1].time));
+    let of_names = settle_names(&mut steps);
     Ok(Found {
         steps,
-        notes: notes.into_iter().flatten().collect(),
+        notes: notes.into_iter().flatten().chain(of_names).collect(),
         during,
     })
 }

@@ -5,12 +5,14 @@ use super::{Found, NO_REQUEST};
 use sorted::Order;
 use std::collections::BTreeMap;
 use system::notation::median;
-use system::notation::requests;
+use system::notation::requests::{self, RequestNames};
 use system::notation::status::is_failure;
 use system::{LoadStep, Pace, ParseError, StepRequests};
 
 /// More names are those of single requests.
 const MAX_KINDS: usize = 1_000;
+/// The same before raw paths are settled, which joins many.
+const MAX_READ_KINDS: usize = 20_000;
 /// After so many seconds without a request, another test begins.
 const PAUSE: f64 = 60.0;
 pub(super) const CUT_OFF: &str = "its last line is cut off, and is left out";
@@ -54,6 +56,7 @@ pub(super) struct Log {
     pub(super) requests: Vec<Request>,
     /// The number of each name.
     pub(super) kinds: BTreeMap<String, u16>,
+    pub(super) names: RequestNames,
     /// By second: the users that were active.
     pub(super) users: BTreeMap<i64, f64>,
     /// By second: for how long users were in an iteration, if the tool says so.
@@ -74,12 +77,8 @@ impl Log {
         ms: f64,
         outcome: Outcome,
     ) -> u16 {
-        let mut name = requests::of_request(method, name);
-        if self.kinds.len() >= MAX_KINDS && !self.kinds.contains_key(&name) {
-            name = "further names".into();
-        }
-        let next = self.kinds.len() as u16;
-        let kind = *self.kinds.entry(name).or_insert(next);
+        let name = self.names.read(method, name);
+        let kind = self.kind(name, MAX_READ_KINDS);
         // A day.
         let ms = ms.min(864e5) as f32;
         self.requests.push(Request {
@@ -91,8 +90,36 @@ impl Log {
         kind
     }
 
+    fn kind(&mut self, mut name: String, max_kinds: usize) -> u16 {
+        if self.kinds.len() >= max_kinds && !self.kinds.contains_key(&name) {
+            name = "further names".into();
+        }
+        let next = self.kinds.len() as u16;
+        *self.kinds.entry(name).or_insert(next)
+    }
+
+    /// Gives the kinds their final names, and joins those that get the same.
+    fn settle_names(&mut self) {
+        let kinds = std::mem::take(&mut self.kinds);
+        let mut counted = vec![("", 0.0); kinds.len()];
+        for (name, kind) in &kinds {
+            counted[usize::from(*kind)].0 = name;
+        }
+        for request in &self.requests {
+            counted[usize::from(request.kind)].1 += 1.0;
+        }
+        let settled = requests::settled(&counted);
+        self.notes.extend(settled.notes);
+        let names = settled.names.into_iter();
+        let new: Vec<_> = names.map(|name| self.kind(name, MAX_KINDS)).collect();
+        for request in &mut self.requests {
+            request.kind = new[usize::from(request.kind)];
+        }
+    }
+
     /// Its steps.
     pub(super) fn steps(mut self) -> Result<Found, ParseError> {
+        self.settle_names();
         self.requests.order_by(|a, b| a.start.total_cmp(&b.start));
         let Some((first, last)) = self.requests.first().zip(self.requests.last()) else {
             return Err(ParseError::of_file(NO_REQUEST));

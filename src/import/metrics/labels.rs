@@ -17,6 +17,13 @@ pub(super) const OF_PROBES: Words = Words("target_port route_name rpc_service gr
 
 const METHODS: Words = Words("GET HEAD POST PUT PATCH DELETE OPTIONS");
 
+/// Words in the paths of health checks and scrapes, and others that such paths may have.
+const CHECKS: Words = Words(
+    "health healthz healthy healthcheck ready readyz readiness livez liveness ping metrics prometheus",
+);
+const AROUND_CHECKS: Words =
+    Words("api v1 q internal management admin django check status live started startup");
+
 /// The path in a route such as `GET /page` or `GET_/page`.
 fn without_method(route: &str) -> &str {
     let parts = route
@@ -105,7 +112,7 @@ impl Shape {
     }
 }
 
-/// The path of the requests in a series, without values that may be secrets.
+/// The path of the requests in a series.
 pub(super) fn path(series: &Series, family: &Family) -> Option<String> {
     series.values(family.route).next().map(requests::route)
 }
@@ -146,20 +153,23 @@ pub(super) fn effect(all: &[&Series], family: &Family) -> Option<Sourced<Endpoin
     Some(Sourced::recorded(kind, evidence))
 }
 
+/// Whether a segment of a path may show a probe, so that it must stay however rare it is.
+pub(super) fn is_word_of_probes(segment: &str) -> bool {
+    let mut words = segment.split(['-', '_']);
+    words.all(|word| {
+        word.is_empty() || word == "actuator" || CHECKS.has(word) || AROUND_CHECKS.has(word)
+    })
+}
+
 /// Whether a series counts health checks or scrapes. `/api/health` does, and `/health/records/{id}` does not.
 pub(super) fn is_probe(series: &Series, family: &Family) -> bool {
-    const CHECKS: Words = Words(
-        "health healthz healthy healthcheck ready readyz readiness livez liveness ping metrics prometheus",
-    );
-    const AROUND: Words =
-        Words("api v1 q internal management admin django check status live started startup");
     // Linkerd's own port and its route for probes, and gRPC's service for them.
     const OTHERS: Words = Words("4191 probe grpc.health.v1.Health");
     let is_probe = |route: &str| {
         let path = without_method(route).rsplit(' ').next().unwrap_or_default();
         let path = path.split('?').next().unwrap_or_default();
         let words = || path.split(['/', '-', '_']).filter(|word| !word.is_empty());
-        words().all(|word| CHECKS.has(word) || AROUND.has(word))
+        words().all(|word| CHECKS.has(word) || AROUND_CHECKS.has(word))
             && words().any(|word| CHECKS.has(word))
             || path.starts_with("/actuator")
             || route.contains("grpc.health.")

@@ -149,8 +149,13 @@ pub(super) fn outline(recording: &Recording, system: &mut System) {
     let given = all
         .iter()
         .filter_map(|member| naming::candidates(member.series, member.family().service).next());
-    let dotted =
-        SortedSet::from_iter(given.filter(|name| name.contains('.') && !name.contains(".svc")));
+    let given = SortedSet::from_iter(given);
+    let dotted = SortedSet::from_iter(
+        given
+            .iter()
+            .copied()
+            .filter(|name| name.contains('.') && !name.contains(".svc")),
+    );
     let dotted = names::services(&Vec::from_iter(dotted));
     let called = |name: &str| {
         dotted
@@ -158,6 +163,14 @@ pub(super) fn outline(recording: &Recording, system: &mut System) {
             .cloned()
             .unwrap_or_else(|| names::service(names::host(name)))
     };
+    // Labels are matched with the names in other files by their spelling in the model, so equal ones cannot stay apart.
+    let mut spellings: SortedMap<String, Vec<&str>> = SortedMap::new();
+    for name in given.iter().filter(|name| !name.contains(".svc")) {
+        spellings.entry(called(name)).or_default().push(name);
+    }
+    for (service, names) in spellings.iter().filter(|(_, names)| names.len() > 1) {
+        system.note_list(names, format!("are one service, {service}, in the model"));
+    }
     // By service: the row of its first family.
     let mut first: SortedMap<String, usize> = SortedMap::new();
     let mut seen = SortedSet::new();

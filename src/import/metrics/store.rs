@@ -116,7 +116,7 @@ impl Store {
 
     /// The series of the namespaces that are chosen.
     pub(super) fn finish(
-        self,
+        mut self,
         is_chosen: &dyn Fn(&Series) -> bool,
         system: &mut System,
     ) -> Recording {
@@ -157,6 +157,7 @@ impl Store {
                 all.entry(metric).or_default().push(series);
             }
         }
+        self.redaction.settle(&mut all, system);
         let recording = Recording(all);
         let has_only_probes = members::note_only_probes(&recording, system);
         let Recording(mut all) = recording;

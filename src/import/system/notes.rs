@@ -2,7 +2,7 @@
 
 use super::{System, Weight};
 use crate::notation::names::shown;
-use recordings::redact;
+use recordings::naming;
 use sorted::{SortedMap, SortedSet};
 use std::borrow::Borrow;
 
@@ -91,15 +91,13 @@ impl std::fmt::Display for Unreadable {
 
 impl std::error::Error for Unreadable {}
 
-/// A sentence as users get it: one line, without the secrets in what it quotes. The names of these files stay whole.
+/// A sentence as users get it: one line, without the logins, paths and queries of the addresses that it quotes. The names of these files stay whole.
 pub fn said(text: &str, files: &SortedSet<String>) -> String {
-    /// Words of our own that look like a query, or stand where a secret could.
-    const OWN: [&str; 2] = ["/config_dump?include_eds", "SERVICE"];
     let is_kept = |word: &str| {
         let without_line = word.rsplit_once(':').map_or(word, |(file, _)| file);
-        files.contains(word) || files.contains(without_line) || OWN.contains(&word)
+        files.contains(word) || files.contains(without_line)
     };
-    shown(&redact::sentence(text, &is_kept))
+    shown(&naming::sentence(text, &is_kept))
 }
 
 impl System {

@@ -43,6 +43,8 @@ pub fn prefix_of(template: &str) -> String {
 #[derive(Clone, PartialEq, Debug)]
 pub struct Route {
     pub paths: Paths,
+    /// The paths as the proxy gets them, if it may rewrite them.
+    pub location: Option<String>,
     pub settings: CallSettings,
     /// The retry layer of requests that must not be sent twice, where it differs.
     pub retry_of_writes: Option<Sourced<String>>,
@@ -54,10 +56,16 @@ impl Route {
     pub fn new(paths: Paths, settings: CallSettings) -> Self {
         Self {
             paths,
+            location: None,
             settings,
             retry_of_writes: None,
             ejection_of_writes: None,
         }
+    }
+
+    /// What it is called. What a proxy writes into a path may be a key, and is not shown.
+    pub fn name(&self) -> &str {
+        self.location.as_deref().unwrap_or(self.paths.text())
     }
 
     /// Whether both treat requests alike.
@@ -152,7 +160,7 @@ impl System {
             } else {
                 let text = format!(
                     "the settings of its own proxy for `{}` are left out",
-                    route.paths.text()
+                    route.name()
                 );
                 let mut layers = route.settings.layers.iter();
                 if layers.any(|(_, layer)| layer.origin.is_declared()) {

@@ -82,6 +82,12 @@ pub(crate) fn seeds(few: u64) -> Vec<u64> {
     }
 }
 
+/// The `http.route` of a span with a name such as `GET /page`; empty for other names.
+pub(crate) fn route_in(name: &str) -> &str {
+    name.split_once(" /")
+        .map_or("", |(method, _)| &name[method.len() + 1..])
+}
+
 /// Fails unless each of these parts is in a text.
 #[track_caller]
 pub(crate) fn has(text: &str, parts: &[&str]) {

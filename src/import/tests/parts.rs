@@ -15,6 +15,8 @@ type Made = (
     &'static str,
 );
 
+const PAGE: &str = r#","tags":{"http.route":"/page"}"#;
+
 fn zipkin(traces: &[&[Made]]) -> String {
     let mut all = Vec::new();
     for (trace, spans) in (1..).zip(traces) {
@@ -32,14 +34,14 @@ fn zipkin(traces: &[&[Made]]) -> String {
 #[test]
 fn an_endpoint_that_others_call_stays_one() {
     let outside: &[Made] = &[
-        (1, 0, "SERVER", "shop", "GET /page", 0, 50, ""),
+        (1, 0, "SERVER", "shop", "GET /page", 0, 50, PAGE),
         (2, 1, "CLIENT", "shop", "a", 10, 10, ""),
         (3, 2, "SERVER", "stock", "find", 11, 8, ""),
     ];
     let inside: &[Made] = &[
         (1, 0, "SERVER", "edge", "GET /", 0, 90, ""),
         (2, 1, "CLIENT", "edge", "a", 10, 60, ""),
-        (3, 2, "SERVER", "shop", "GET /page", 12, 50, ""),
+        (3, 2, "SERVER", "shop", "GET /page", 12, 50, PAGE),
     ];
     // `imported` fails if the call names an endpoint that is not there.
     let (model, _) = imported(&[("traces.json", &zipkin(&[outside, outside, inside]))]);
@@ -199,7 +201,7 @@ fn a_request_after_a_redirect_is_one_of_its_own() {
     let spans: &[Made] = &[
         (1, 0, "SERVER", "login", "GET /", 0, 5, ""),
         (2, 1, "CLIENT", "login", "redirect", 4, 0, ""),
-        (3, 2, "SERVER", "shop", "GET /page", 300, 40, ""),
+        (3, 2, "SERVER", "shop", "GET /page", 300, 40, PAGE),
     ];
     let (model, notes) = imported(&[("traces.json", &zipkin(&[spans]))]);
     assert!(!model.contains("call: shop"), "{model}");

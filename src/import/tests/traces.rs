@@ -1,7 +1,7 @@
 //! Traces in each format must lead to the handlers that caused them. The spans are invented; their structure
 //! follows the descriptions of the formats.
 
-use crate::common::imported;
+use crate::common::{imported, route_in};
 
 /// Spans of one trace as OTLP/JSON: id, parent, service, name, kind, start and end in milliseconds.
 type Made = (u32, u32, &'static str, &'static str, u8, u64, u64);
@@ -9,7 +9,8 @@ type Made = (u32, u32, &'static str, &'static str, u8, u64, u64);
 fn otlp(trace: u32, spans: &[Made]) -> String {
     let batches = spans.iter().map(|(id, parent, service, name, kind, start, end)| {
         format!(
-            r#"{{"resource":{{"attributes":[{{"key":"service.name","value":{{"stringValue":"{service}"}}}}]}},"scopeSpans":[{{"spans":[{{"traceId":"{trace:032x}","spanId":"{id:016x}","parentSpanId":"{parent:016x}","name":"{name}","kind":{kind},"startTimeUnixNano":"{}","endTimeUnixNano":"{}"}}]}}]}}"#,
+            r#"{{"resource":{{"attributes":[{{"key":"service.name","value":{{"stringValue":"{service}"}}}}]}},"scopeSpans":[{{"spans":[{{"traceId":"{trace:032x}","spanId":"{id:016x}","parentSpanId":"{parent:016x}","name":"{name}","kind":{kind},"attributes":{{"http.route":"{}"}},"startTimeUnixNano":"{}","endTimeUnixNano":"{}"}}]}}]}}"#,
+            route_in(name),
             start * 1_000_000,
             end * 1_000_000,
         )
@@ -26,7 +27,7 @@ fn calls_at_the_same_time_are_parallel_and_those_in_a_row_a_loop() {
     let spans = [
         (1, 0, "web", "GET /page", SERVER, 0, 100),
         (2, 1, "web", "GET", CLIENT, 10, 30),
-        (3, 2, "stock", "GET /items/17", SERVER, 12, 28),
+        (3, 2, "stock", "GET /items", SERVER, 12, 28),
         (4, 1, "web", "GET", CLIENT, 11, 40),
         (5, 4, "prices", "GET /prices", SERVER, 13, 38),
         (6, 1, "web", "GET", CLIENT, 50, 60),
@@ -237,12 +238,12 @@ fn kinds_of_request_behind_one_name_are_endpoints_of_their_own() {
 #[test]
 fn zipkin_and_jaeger_say_the_same() {
     let zipkin = r#"[
-      {"traceId":"a1","id":"a1","kind":"SERVER","name":"get","timestamp":1000,"duration":9000,"localEndpoint":{"serviceName":"web"},"tags":{"http.path":"/orders/12"}},
+      {"traceId":"a1","id":"a1","kind":"SERVER","name":"get","timestamp":1000,"duration":9000,"localEndpoint":{"serviceName":"web"},"tags":{"http.route":"/orders"}},
       {"traceId":"a1","id":"b2","parentId":"a1","kind":"CLIENT","name":"get","timestamp":2000,"duration":4000,"localEndpoint":{"serviceName":"web"}},
       {"traceId":"a1","id":"b2","parentId":"a1","kind":"SERVER","name":"find","timestamp":3000,"duration":2000,"localEndpoint":{"serviceName":"orders"},"shared":true}
     ]"#;
     let jaeger = r#"{"data":[{"traceID":"a1","spans":[
-      {"traceID":"a1","spanID":"a1","operationName":"get","references":[],"startTime":1000,"duration":9000,"tags":[{"key":"span.kind","value":"server"},{"key":"http.path","value":"/orders/12"}],"processID":"p1"},
+      {"traceID":"a1","spanID":"a1","operationName":"get","references":[],"startTime":1000,"duration":9000,"tags":[{"key":"span.kind","value":"server"},{"key":"http.route","value":"/orders"}],"processID":"p1"},
       {"traceID":"a1","spanID":"b2","operationName":"get","references":[{"refType":"CHILD_OF","traceID":"a1","spanID":"a1"}],"startTime":2000,"duration":4000,"tags":[{"key":"span.kind","value":"client"}],"processID":"p1"},
       {"traceID":"a1","spanID":"c3","operationName":"find","references":[{"refType":"CHILD_OF","traceID":"a1","spanID":"b2"}],"startTime":3000,"duration":2000,"tags":[{"key":"span.kind","value":"server"}],"processID":"p2"}
     ],"processes":{"p1":{"serviceName":"web"},"p2":{"serviceName":"orders"}}}]}"#;

@@ -174,11 +174,13 @@ fn an_event_loop_computes_in_turn_and_sleeps_side_by_side() {
 #[test]
 fn probes_are_not_users_but_requests_from_a_browser_are() {
     let probe = r#""attributes":{"user_agent.original":"kube-probe/1.30"}"#;
+    let [admin, item] =
+        ["admin", "item"].map(|it| format!(r#""attributes":{{"http.route":"/{it}"}}"#));
     let (model, notes) = model([
         span(WEB, [1, 1, 0], "GET /", SERVER, [0.0, 1.0], probe),
         span(WEB, [2, 1, 0], "GET /healthz", SERVER, [10.0, 11.0], ""),
-        span(WEB, [3, 1, 0], "GET /admin", SERVER, [20.0, 21.0], ""),
-        span(WEB, [4, 1, 77], "GET /item", SERVER, [30.0, 31.0], ""),
+        span(WEB, [3, 1, 0], "GET /admin", SERVER, [20.0, 21.0], &admin),
+        span(WEB, [4, 1, 77], "GET /item", SERVER, [30.0, 31.0], &item),
     ]);
     let targets: Vec<&str> = model
         .lines()
@@ -287,7 +289,7 @@ fn binary_otlp_is_read_plain_framed_and_compressed() {
     let span = [
         field(1, &[1; 16]),
         field(2, &[1; 8]),
-        field(5, b"GET /a"),
+        field(5, b"GET /a/{id}"),
         time(7, 5),
         time(8, 10_000_005),
     ]
@@ -302,7 +304,7 @@ fn binary_otlp_is_read_plain_framed_and_compressed() {
     for bytes in [plain.clone(), framed, packed.finish().unwrap()] {
         has(
             &crate::common::imported_bytes("spans", &bytes),
-            &["GET_a:\n        - compute: 10ms"],
+            &["GET_a_id:\n        - compute: 10ms"],
         );
     }
     let cut = crate::common::run(&[("spans", &plain[..plain.len() - 3])]).unwrap_err();

@@ -4,6 +4,13 @@ use recordings::spans::{Name, Names, QUALIFIER, Role, Span, SpanKind, Spans};
 use sorted::{SortedMap, SortedSet};
 use system::notation::Words;
 
+/// The ends of the paths of health checks and of monitoring.
+const PROBES: Words = Words(
+    "lbheartbeat health healthz healthcheck health-check health_check livez liveness readyz readiness prometheus",
+);
+/// These could be users' pages, if they call anything.
+const LIKELY_PROBES: Words = Words("live alive up ready ping metrics");
+
 /// The traces that were left out, by service and operation of their first span.
 #[derive(Debug, Default)]
 pub(crate) struct LeftOut {
@@ -110,13 +117,14 @@ pub(super) fn blame_callers(spans: &mut [Span]) -> bool {
     is_any_left
 }
 
+/// Whether a segment of a path may show a probe, so that it must stay however rare it is.
+pub(super) fn is_word_of_probes(segment: &str) -> bool {
+    let word = segment.trim_matches('_').to_ascii_lowercase();
+    PROBES.has(&word) || LIKELY_PROBES.has(&word) || word == "actuator"
+}
+
 /// Whether a trace is that of a health check or of monitoring: by who sent it, or by its path.
 fn is_probe(first: &Span, trace: &[Span], names: &Names) -> bool {
-    const CERTAIN: Words = Words(
-        "lbheartbeat health healthz healthcheck health-check health_check livez liveness readyz readiness prometheus",
-    );
-    // These could be users' pages, if they call anything.
-    const LIKELY: Words = Words("live alive up ready ping metrics");
     let name = names.text(first.operation).to_ascii_lowercase();
     let last = name
         .trim_end_matches('/')
@@ -128,6 +136,6 @@ fn is_probe(first: &Span, trace: &[Span], names: &Names) -> bool {
     first.role == Role::Probe
         || name.contains("grpc.health.v1.")
         || name.contains("/actuator/")
-        || is_path && CERTAIN.has(last)
-        || is_path && LIKELY.has(last) && trace.iter().all(|span| !span.kind.is_outgoing())
+        || is_path && PROBES.has(last)
+        || is_path && LIKELY_PROBES.has(last) && trace.iter().all(|span| !span.kind.is_outgoing())
 }

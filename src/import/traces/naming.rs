@@ -4,7 +4,7 @@ use super::requests::{EndpointId, Requests, Target};
 use super::statistics::Statistics;
 use recordings::spans::{Name, Names};
 use sorted::{SortedMap, SortedSet};
-use system::notation::names::{self, UsedNames};
+use system::notation::names::{self, Spellings, UsedNames};
 
 pub(super) struct Naming {
     pub(super) services: SortedMap<Name, String>,
@@ -83,9 +83,10 @@ fn queue_names(requests: &Requests, names: &Names) -> SortedMap<Name, String> {
     for queue in requests.consumers.keys() {
         seen.entry(*queue).or_default()[1] = true;
     }
+    let mut spellings = Spellings::new(seen.keys().map(|queue| names.text(*queue)));
     let mut all: SortedMap<Name, String> = SortedMap::new();
     for queue in seen.keys() {
-        all.insert(*queue, names::service(names.text(*queue)));
+        all.insert(*queue, spellings.of(names.text(*queue)));
     }
     let alone = |side: [bool; 2]| {
         let mut alone = seen.iter().filter(|(_, seen)| **seen == side);

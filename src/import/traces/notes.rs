@@ -4,7 +4,7 @@ use super::Traces;
 use super::requests::{Endpoint, Requests, Target};
 use recordings::spans::{MAX_DAYS, Name, Names};
 use sorted::{SortedMap, SortedSet};
-use system::notation::names;
+use system::notation::{names, requests};
 use system::{ABANDONED, System};
 
 /// With fewer requests of an endpoint, its times are samples and not a distribution.
@@ -32,6 +32,25 @@ impl Traces {
             system.doubt("status 499 or 460", ABANDONED);
         }
         left_out(&self.requests, &self.spans.names, system);
+        self.note_shortened(system);
+    }
+
+    /// Says which endpoints may stand for several operations.
+    fn note_shortened(&self, system: &mut System) {
+        for (id, endpoint) in self.stats.endpoints(&self.requests) {
+            if !self.requests.shortened.contains(&id) {
+                continue;
+            }
+            let (service, name) = self.naming.of(&self.requests, id);
+            let operation = self.spans.names.text(endpoint.operation);
+            let text = if operation.contains('/') {
+                let joined = requests::joined(operation);
+                format!("{joined}. Record `http.route` to keep routes apart")
+            } else {
+                "calls that differ only in their arguments are one endpoint".to_owned()
+            };
+            system.note(format!("{service}.{name}"), text);
+        }
     }
 }
 

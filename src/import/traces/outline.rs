@@ -287,7 +287,7 @@ impl Traces {
         for (queue, messages) in requests.delivered.iter() {
             let name = &self.naming.queues[queue];
             let endpoints = &mut system.service(PUBLISHER).endpoints;
-            // Several spellings of a queue are one.
+            // A broker and its only queue have one name.
             if endpoints.iter().all(|known| known.name != *name) {
                 endpoints.push(Endpoint::new(
                     name.clone(),

@@ -4,7 +4,8 @@ use super::attributes::Attributes;
 use super::operation;
 use super::scalar::Id;
 use super::{MAX_DAYS, MAX_START, Name, Place, Role, SimulatedRequest, Span, SpanKind, Spans};
-use crate::{redact, status};
+use crate::naming::{self, Operation, Source};
+use crate::status;
 
 /// The maximum number of spans: each needs 72 bytes, and more again when they are grouped.
 const MAX_SPANS: usize = 8_000_000;
@@ -110,6 +111,13 @@ impl SpanFields {
         }
         let follows_link = self.parent.0 == 0 && kind == SpanKind::Consumer;
         let peer = operation::peer(self.remote.service.as_deref(), role, tags);
+        let named = match simulated_kind {
+            Some(_) => Operation::declared(name),
+            None => operation::name(name, kind, &peer, tags, &mut spans.paths),
+        };
+        // A span that is named after its statement need not have that as an attribute.
+        let is_shortened = named.source == Source::Shortened;
+        let statement = operation::statement(if is_shortened { name } else { "" }, tags);
         let scope = tags.any(&["otel.scope.name", "otel.library.name"]);
         let port = tags.any(&["net.host.port", "server.port"]);
         let state = self.state.as_deref().or(tags.any(&["w3c.tracestate"]));
@@ -142,10 +150,11 @@ impl SpanFields {
             place,
             port: port.and_then(|port| port.parse().ok()).unwrap_or(0),
             scope: spans.names.number(scope.unwrap_or_default()),
-            statement: operation::statement(tags),
+            statement,
             weight: state.and_then(weight).or(jaeger_weight(tags)).unwrap_or(0),
             role,
-            operation: spans.names.number(&operation::name(name, kind, tags)),
+            operation: spans.names.number(&named.text),
+            source: named.source,
             peer: spans.names.number(&peer),
             queue: spans.names.number(&operation::queue(tags)),
             kind,
@@ -195,7 +204,7 @@ impl SpanOwner {
         // xk6-client-tracing marks its spans; the others have their own name as that of the service.
         spans.invented |=
             tags.any(&["k6"]).is_some() || matches!(text, Some("telemetrygen" | "tracegen"));
-        let name = redact::name(text.unwrap_or_default());
+        let name = naming::declared(text.unwrap_or_default());
         let namespace = tags.any(&["service.namespace", "k8s.namespace.name"]);
         let service = match text.and(namespace) {
             Some(namespace) => spans.names.number(&operation::qualified(&name, namespace)),

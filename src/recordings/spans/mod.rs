@@ -4,6 +4,7 @@ mod attributes;
 mod fields;
 pub mod json;
 mod operation;
+mod paths;
 pub mod protobuf;
 mod scalar;
 mod simulated;
@@ -11,6 +12,7 @@ mod simulated;
 pub use operation::{QUALIFIER, is_method, store_in};
 pub use simulated::{Run, SimulatedRequest};
 
+use crate::naming::{Source, path};
 use model::EndpointKind;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -178,6 +180,8 @@ pub struct Span {
     pub duration: u64,
     pub service: Name,
     pub operation: Name,
+    /// What the name of its operation is made of.
+    pub source: Source,
     /// The name of the other side, if the span has it.
     pub peer: Name,
     /// The queue or topic of a message.
@@ -226,6 +230,7 @@ impl Span {
 pub struct Spans {
     pub all: Vec<Span>,
     pub names: Names,
+    pub paths: path::Reader,
     /// The messages that were sent in batches.
     pub sent_in_batches: usize,
     /// How many claim to last more than [`MAX_DAYS`].

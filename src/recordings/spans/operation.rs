@@ -3,45 +3,81 @@
 
 use super::attributes::{Attributes, hashed};
 use super::{Role, SpanKind};
-use crate::Words;
-use crate::{effects, redact};
+use crate::naming::{self, Operation, path};
+use crate::{Words, effects};
 use model::EndpointKind;
 
-/// The name of the operation. If a span is only named after its HTTP method, the route identifies it; so it does where
-/// a server has one name for all requests, as is usual in Go. Values are left out, so that all orders are one
-/// operation.
-pub(super) fn name(name: &str, kind: SpanKind, tags: &Attributes) -> String {
-    const ROUTE: [&str; 6] = [
-        "http.route",
-        "url.template",
-        "http.path",
-        "http.target",
-        "url.path",
-        "http.uri.client",
-    ];
+/// The name of the operation. If a span is only named after its HTTP method, the route or else the path identifies it; so it
+/// does where a server has one name for all requests, as is usual in Go.
+pub(super) fn name(
+    name: &str,
+    kind: SpanKind,
+    peer: &str,
+    tags: &Attributes,
+    paths: &mut path::Reader,
+) -> Operation {
     // A servlet that takes all requests has the route `/*`.
-    let route = ROUTE
-        .iter()
-        .find_map(|key| tags.any(&[key]).filter(|route| *route != "/*"));
-    let method = tags.any(&METHOD);
+    let first_of = |keys: &[&str]| {
+        let mut values = keys.iter().filter_map(|key| tags.any(&[key]));
+        values.find(|value| *value != "/*")
+    };
+    let route = first_of(&["http.route", "url.template"]);
+    let path = first_of(&["http.path", "http.target", "url.path", "http.uri.client"]);
     let plain = name
         .strip_prefix("HTTP ")
         .unwrap_or(name)
         .trim_end_matches(" /*");
+    let of_tag = tags.any(&METHOD);
+    let of_name = plain.split(' ').next().filter(|word| is_method(word));
+    let method = of_name.or(of_tag).map(naming::declared);
     // Rails names its spans well without a path: `OrdersController#show`.
-    let is_general = kind == SpanKind::Server && !name.contains(['/', '#']);
-    let without_values = |text: &str| redact::operation(text, "*");
-    match (route, method) {
-        (Some(route), _) if is_method(plain) => format!("{plain} {}", without_values(route)),
-        (Some(route), Some(method)) if is_general => {
-            format!("{} {}", without_values(method), without_values(route))
+    let is_general = is_method(plain)
+        || kind == SpanKind::Server && of_tag.is_some() && !name.contains(['/', '#']);
+    let with_method = |path: &str| match &method {
+        Some(method) => format!("{method} {path}"),
+        None => path.to_owned(),
+    };
+
+    let mut operation = match (route, path) {
+        (Some(route), _) if !is_general && is_named_after(name, route) => Operation::declared(name),
+        (Some(route), _) if is_general || name.contains('/') => {
+            return Operation::declared(&with_method(&naming::declared(route)));
         }
-        (_, Some(method)) if name.contains('/') && !name.contains(' ') => {
-            qualified(&without_values(name), method)
+        (None, Some(path)) if is_general => {
+            let slash = if path.starts_with('/') || path.contains("://") {
+                ""
+            } else {
+                "/"
+            };
+            return Operation::of_path(&with_method(&format!("{slash}{path}")), paths);
         }
-        _ if is_store(name, tags) => redact::store_operation(name, "*"),
-        _ => without_values(name),
+        _ if tags.any(&RPC).is_some() => Operation::declared(name),
+        _ if of_tag.is_none() && is_command(name, kind, peer, tags) => {
+            let store = tags.any(&STORE).or(store_in(peer)).unwrap_or_default();
+            Operation::of_statement(name, store)
+        }
+        _ => Operation::of_label(name, paths),
+    };
+    if let Some(method) = of_tag
+        && operation.text.contains('/')
+        && !operation.text.contains(' ')
+    {
+        operation.text = qualified(&operation.text, method);
     }
+    operation
+}
+
+/// Whether the name of a span is its route, with or without words before it. Zipkin writes names in lower case.
+fn is_named_after(name: &str, route: &str) -> bool {
+    let last = name.rsplit(' ').next().unwrap_or(name);
+    let [last, route] = [last, route].map(|path| path.trim_start_matches('/'));
+    last.eq_ignore_ascii_case(route)
+}
+
+/// Whether the name of a span may be a statement or a command. Redis shares `GET` with HTTP, but its key is no path.
+fn is_command(name: &str, kind: SpanKind, peer: &str, tags: &Attributes) -> bool {
+    let is_call = kind == SpanKind::Client && !name.contains('/');
+    is_store(name, tags) || is_call && (name.starts_with("GET ") || store_in(peer).is_some())
 }
 
 pub fn is_method(name: &str) -> bool {
@@ -67,19 +103,19 @@ pub(super) fn peer(remote: Option<&str>, role: Role, tags: &Attributes) -> Strin
     let of_tag = || tags.any(&SERVICE)?.rsplit('|').next();
     let named = remote.filter(|name| !name.is_empty()).or_else(of_tag);
     if let Some(service) = named.filter(|name| !name.contains("://")) {
-        return redact::name(service);
+        return naming::declared(service);
     }
     let url = || (tags.any(&["url.full", "http.url"])).filter(|url| url.contains("://"));
     let address = named.or(tags.any(&HOST)).or_else(url);
-    let address = redact::name(address.unwrap_or_default());
+    let address = naming::declared(address.unwrap_or_default());
     let host = host(&address);
     let is_address = host.bytes().all(|b| b.is_ascii_digit() || b == b'.');
     let is_local = host == "localhost" || host.starts_with(['/', '[']) || host.starts_with("127.");
     match tags.any(&STORE) {
         // A pool of Java does not know the host of its connections.
         Some(_) if role == Role::Connect && host.is_empty() => "".into(),
-        Some(store) if is_local || host.is_empty() => redact::name(store),
-        Some(store) if is_address => qualified(&redact::name(store), host),
+        Some(store) if is_local || host.is_empty() => naming::declared(store),
+        Some(store) if is_address => qualified(&naming::declared(store), host),
         None if is_local || is_address => "".into(),
         _ => host.into(),
     }
@@ -99,7 +135,7 @@ pub const QUALIFIER: char = '\u{1}';
 
 /// A name with its namespace, address or method, which is left out later if the name is enough.
 pub(super) fn qualified(name: &str, qualifier: &str) -> String {
-    format!("{name}{QUALIFIER}{}", redact::name(qualifier))
+    format!("{name}{QUALIFIER}{}", naming::declared(qualifier))
 }
 
 /// What a span stands for, and the kind that it has for us.
@@ -150,12 +186,18 @@ pub(super) fn role(name: &str, kind: SpanKind, tags: &Attributes) -> (SpanKind, 
     }
 }
 
-/// A number for the words of an SQL statement, without its values and comments; 0 for anything else.
-pub(super) fn statement(tags: &Attributes) -> u16 {
+/// A number for the words of an SQL statement, without its values and comments; 0 for anything else. It is in the attributes, or
+/// else in `name`.
+pub(super) fn statement(name: &str, tags: &Attributes) -> u16 {
     const VERBS: [&str; 7] = [
         "select", "insert", "update", "delete", "with", "call", "merge",
     ];
-    let text = query(tags).split("/*").next().unwrap_or_default();
+    let text = match query(tags) {
+        // The name of the operation has the table, so only values are lost with the double quotes.
+        "" => name.split('"').next().unwrap_or_default(),
+        query => query,
+    };
+    let text = text.split("/*").next().unwrap_or_default();
     let outside_quotes = text.split('\'').step_by(2);
     let words =
         outside_quotes.flat_map(|part| part.split(|c: char| !c.is_alphanumeric() && c != '_'));
@@ -201,10 +243,7 @@ pub(super) fn effect(name: &str, tags: &Attributes) -> Option<EndpointKind> {
         let statement = Some(query(tags)).filter(|text| text.starts_with(char::is_alphabetic));
         let operation = tags.any(&["db.operation.name", "db.operation"]);
         effects::of_statement(statement.or(operation).unwrap_or(name))
-    } else if tags
-        .any(&["rpc.system.name", "rpc.system", "grpc.path"])
-        .is_some()
-    {
+    } else if tags.any(&RPC).is_some() {
         None
     } else {
         (tags.any(&METHOD)).map_or_else(|| effects::of_route(name), effects::of_method)
@@ -212,6 +251,8 @@ pub(super) fn effect(name: &str, tags: &Attributes) -> Option<EndpointKind> {
 }
 
 const METHOD: [&str; 2] = ["http.request.method", "http.method"];
+
+const RPC: [&str; 3] = ["rpc.system.name", "rpc.system", "grpc.path"];
 
 const STORE: [&str; 3] = ["db.system.name", "db.system", "db.type"];
 
@@ -248,7 +289,7 @@ pub(super) fn queue(tags: &Attributes) -> String {
         "rabbit.queue",
         "bullmq.queue.name",
     ];
-    redact::name(tags.any(&QUEUE).unwrap_or_default())
+    naming::declared(tags.any(&QUEUE).unwrap_or_default())
 }
 
 /// Whether a span is that of a failure. `is_marked` is what its own status says.
@@ -302,34 +343,6 @@ mod tests {
     }
 
     #[test]
-    fn requests_for_different_things_are_one_operation() {
-        let path = tags(&[(
-            "http.path",
-            "/orders/5698ba57-f2f6-44e9-90f8-987e10353ed8/items/12",
-        )]);
-        assert_eq!(
-            name("post", SpanKind::Server, &path),
-            "post /orders/*/items/*"
-        );
-        assert_eq!(
-            name("GET /orders/17?full=1", SpanKind::Server, &tags(&[])),
-            "GET /orders/*"
-        );
-        assert_eq!(
-            name(
-                "hipstershop.CartService/GetCart",
-                SpanKind::Server,
-                &tags(&[])
-            ),
-            "hipstershop.CartService/GetCart"
-        );
-        assert_eq!(
-            name("/api/v2/feedback", SpanKind::Server, &tags(&[])),
-            "/api/v2/feedback"
-        );
-    }
-
-    #[test]
     fn a_server_with_one_name_for_all_requests_has_its_routes() {
         let of = |span: &str, more: (&'static str, &str)| {
             let tags = tags(&[
@@ -337,11 +350,18 @@ mod tests {
                 ("http.request.method", "GET"),
                 ("url.path", "/items/7"),
             ]);
-            name(span, SpanKind::Server, &tags)
+            name(
+                span,
+                SpanKind::Server,
+                "",
+                &tags,
+                &mut path::Reader::default(),
+            )
+            .text
         };
         assert_eq!(of("api", ("http.route", "/items/{id}")), "GET /items/{id}");
-        assert_eq!(of("HTTP GET", ("http.route", "")), "GET /items/*");
-        assert_eq!(of("GET /*", ("http.route", "/*")), "GET /items/*");
+        assert_eq!(of("HTTP GET", ("http.route", "")), "GET /items/~0");
+        assert_eq!(of("GET /*", ("http.route", "/*")), "GET /items/~0");
         assert_eq!(
             of("ItemsController#show", ("http.route", "")),
             "ItemsController#show"
@@ -360,7 +380,7 @@ mod tests {
 
     #[test]
     fn statements_differ_by_their_words_and_not_by_their_values() {
-        let of = |text: &str| statement(&tags(&[("db.statement", text)]));
+        let of = |text: &str| statement("", &tags(&[("db.statement", text)]));
         let one = of("SELECT name FROM items WHERE id IN (%s) AND tag = 'new'");
         assert_eq!(
             one,

@@ -229,7 +229,7 @@ fn apply_routes(proxy: &str, system: &mut System) {
             if routes.iter().any(is_rival) {
                 let text = format!(
                     "the traces do not show which route of {proxy} it takes: it has the settings of `{}`",
-                    taken.paths.text()
+                    taken.name()
                 );
                 system.note(format!("{to}.{name}"), text);
             }

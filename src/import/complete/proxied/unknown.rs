@@ -107,7 +107,7 @@ pub(super) fn endpoints_of_routes(routes: &[&Route], widest: &Route, system: &mu
             continue;
         }
         kinds.push(route);
-        let name = names::unused(&names::endpoint(route.paths.text()), &mut taken);
+        let name = names::unused(&names::endpoint(route.name()), &mut taken);
         system.endpoint(to, "request");
         system.endpoint(to, &name);
         system.settings.push(route.settings_for(&name, None));

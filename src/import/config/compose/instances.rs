@@ -7,7 +7,7 @@ use crate::files::sockets::{Mounts, listeners};
 use crate::files::{Files, is_loopback, is_socket, local_port};
 use sorted::{Order, SortedMap, SortedSet};
 use system::System;
-use system::notation::names;
+use system::notation::names::Spellings;
 
 /// The name of each service in the model. Services are instances of one if a proxy balances requests among them, or if
 /// their names differ only by a number, and they have the same image and refer to the same addresses. `reader` finds the
@@ -36,12 +36,13 @@ pub(super) fn names(
         }
     }
     let mut names = vec![String::new(); services.len()];
+    let mut spellings = Spellings::new(services.iter().map(|service| &*service.name));
     for members in groups.all() {
         let pool = pools.iter().find(|pool| members.contains(&pool.first));
         let own = Vec::from_iter(members.iter().map(|at| &*services[*at].name));
         let is_free = |name: &str| places.get(name).is_none_or(|at| members.contains(at));
         let found = members.iter().find_map(|at| traced[*at].clone());
-        let name = found.unwrap_or_else(|| names::service(common_name(&own, pool, is_free)));
+        let name = found.unwrap_or_else(|| spellings.of(common_name(&own, pool, is_free)));
         let why = match pool {
             Some(_) => "a proxy balances requests among them",
             None if hosts::traefik_service(&services[members[0]]).is_some() => {

@@ -60,7 +60,9 @@ pub(super) fn routes(document: &Node, from: &str, files: &Files, system: &mut Sy
         for route in own {
             let (mut settings, timeout) = (settings.clone(), route.named("Timeout"));
             settings.timeout(Slot::Timeout, timeout.positive(1e9), timeout.origin());
-            all.push((Route::new(paths(route), settings), route.origin()));
+            let mut own = Route::new(paths(route), settings);
+            own.location = Some(prefix_of(route.named("Match").named("Path").str()));
+            all.push((own, route.origin()));
         }
     }
     all

@@ -241,6 +241,9 @@ impl<'a> Reader<'a> {
                 system.service(self.from).entry = true;
                 for mut one in route.by_path(service) {
                     one.settings.from = Some(self.from.to_owned());
+                    let matched =
+                        ["match.prefix", "match.path"].map(|key| route.node.at(key).text());
+                    one.location = matched.into_iter().flatten().next().map(str::to_owned);
                     system.add_route(self.from, one, origin.clone());
                 }
             }

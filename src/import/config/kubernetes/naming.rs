@@ -72,6 +72,8 @@ pub(super) fn name<'a>(
             .filter(|workload| workload.hosts.len() > 1)
             .map(stem),
     );
+    let hosts = workloads.iter().flat_map(|workload| &workload.hosts);
+    let mut spellings = names::Spellings::new(hosts.map(String::as_str));
     let mut left_out = Vec::new();
     for mut workload in std::mem::take(workloads) {
         let annotations = pod(workload.template).at("metadata.annotations");
@@ -88,7 +90,7 @@ pub(super) fn name<'a>(
         let shortest = workload.hosts.iter().min_by_key(|name| name.len());
         let own = workload.shared.as_ref().or(shortest);
         workload.service = found.map_or_else(
-            || names::service(own.map_or("", String::as_str)),
+            || spellings.of(own.map_or("", String::as_str)),
             str::to_owned,
         );
         let container = Running {

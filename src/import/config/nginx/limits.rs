@@ -85,6 +85,7 @@ fn shared<'a>(
             system.note_at(limit.node, text);
             return Some((limit, zone));
         }
+        let key = variables(key);
         let text = format!(
             "`{kind}` counts for each `{key}`, and no file says how many there are: it is left out; see `rate_limit` \
              with `keys` in docs/model/policies.md"
@@ -92,6 +93,17 @@ fn shared<'a>(
         system.doubt_at(limit.node, text);
     }
     None
+}
+
+/// The variables in a key, without the literals around them.
+fn variables(key: &str) -> String {
+    let mut all = String::new();
+    for rest in key.split('$').skip(1) {
+        let rest = rest.trim_start_matches('{');
+        let end = rest.find(|c: char| !c.is_ascii_alphanumeric() && c != '_');
+        all.extend(["$", &rest[..end.unwrap_or(rest.len())]]);
+    }
+    all
 }
 
 /// The value in `name=value`.

@@ -9,7 +9,7 @@ use crate::parts::Backend;
 use crate::proxies::directives::{Directive, Scope, unread};
 use sorted::Order;
 use system::notation::{AT_ONCE_NS, FlowMap, duration, guess, names, outcome_list, units};
-use system::{Addition, CallSettings, Origin, Paths, Route, Slot, Sourced, System};
+use system::{Addition, CallSettings, Origin, Paths, Route, Service, Slot, Sourced, System};
 
 /// What the preset `nginx` retries, and counts against a server.
 const USUAL: &str = "[unavailable, timeout]";
@@ -43,10 +43,8 @@ impl<'a> Pass<'a> {
         files: &Files,
         system: &mut System,
     ) -> Option<Route> {
-        let address = self.address();
-        let host = authority(&address);
-        // A variable directly behind the host has the path.
-        let host = host.split("$request_uri").next()?.split("$uri").next()?;
+        let address = self.address(blocks, files, system);
+        let host = host_of(&address);
         if host.is_empty() || host.contains('$') {
             return None;
         }
@@ -114,6 +112,7 @@ impl<'a> Pass<'a> {
         let timeout = timeout.map_or(default, |(time, _)| time);
         settings.timeout(Slot::AttemptTimeout, Some(duration(timeout)), origin);
         let mut route = Route::new(self.paths(&address), settings);
+        route.location = self.location.last().map(|path| (*path).to_owned());
         let retried = self.retries(&upstream, timeout, &mut route, system);
         // A name in a variable is looked up for each request, which forgets the failures before it.
         if block.is_some() || !self.directive.word(1).contains('$') {
@@ -151,20 +150,53 @@ impl<'a> Pass<'a> {
         format!("{}_{setting}", self.kind)
     }
 
-    /// With the values of variables that `set` gives.
-    fn address(&self) -> String {
-        let mut address = self.directive.word(1).replace("${", "$").replace('}', "");
+    /// With the values of variables that `set` gives. One that is only a part of an unknown host may be a key, as in
+    /// `$key.pay.example.com`: there the name of the variable stays.
+    fn address(&self, blocks: &[&Block<'_>], files: &Files, system: &mut System) -> String {
+        let written = self.directive.word(1);
+        let mut address = written.replace("${", "$").replace('}', "");
         let mut variables = self.scope.0.clone();
         variables.retain(|one| one.word(0) == "set" && one.word(1).starts_with('$'));
         // `$app_port` before `$app`.
         variables.order_by_key(|one| std::cmp::Reverse(one.word(1).len()));
-        for variable in variables {
-            if address.contains(variable.word(1)) {
+        variables.retain(|variable| {
+            let is_used = address.contains(variable.word(1));
+            if is_used {
                 variable.take();
                 address = address.replacen(variable.word(1), variable.word(2), 1);
             }
+            is_used
+        });
+
+        let host = host_of(&address);
+        let name = host.split(':').next().unwrap_or(host);
+        let is_whole =
+            written.contains(name) || variables.iter().any(|it| it.word(2).contains(name));
+        let is_known = files.service(host).is_some()
+            || system
+                .find(names::host(name))
+                .is_some_and(Service::is_traced)
+            || blocks
+                .iter()
+                .any(|it| it.header.words == ["upstream", host]);
+        if is_whole || is_known || name.contains('$') || !name.contains(char::is_alphabetic) {
+            return address;
         }
-        address
+        let mut shown = name.to_owned();
+        for variable in variables {
+            let value = host_of(variable.word(2))
+                .split(':')
+                .next()
+                .unwrap_or_default();
+            if !value.is_empty() {
+                shown = shown.replacen(value, &variable.word(1)[1..], 1);
+            }
+        }
+        let text = format!(
+            "`{shown}` has the name of a variable in place of its value: hosts that differ only in that are one service"
+        );
+        system.note_at(self.directive.node, text);
+        address.replacen(name, &shown, 1)
     }
 
     /// The paths as the server gets them: one behind the address replaces that of the location.
@@ -259,6 +291,13 @@ pub(crate) fn retry_of_unsent(
         .with("attempts", attempts.unwrap_or(MAX_ATTEMPTS))
         .with_some("once_per_instance", once_per_instance.then_some(true));
     format!("retry: {keys}")
+}
+
+/// The host and the port of an address. A variable directly behind them has the path.
+fn host_of(address: &str) -> &str {
+    let host = authority(address);
+    let end = host.find("$request_uri").or(host.find("$uri"));
+    &host[..end.unwrap_or(host.len())]
 }
 
 /// The service at an address.

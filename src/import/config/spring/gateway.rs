@@ -32,6 +32,8 @@ struct Filters {
     settings: CallSettings,
     /// The beginnings of the paths that the service gets.
     paths: Vec<String>,
+    /// The same before any filter has changed them.
+    locations: Vec<String>,
     retry: Option<Retry>,
 }
 
@@ -86,6 +88,7 @@ impl Application<'_> {
             let mut filters = Filters {
                 settings: CallSettings::between(self.name, &to),
                 paths: paths(route),
+                locations: paths(route),
                 retry: None,
             };
             // The route's own time may be negative, for none.
@@ -276,8 +279,9 @@ impl Filters {
             let text = format!("retry: {}", retry.keys.with("retry_on", retry.on));
             self.settings.add(Slot::Retry, text, retry.origin);
         }
-        for path in self.paths {
+        for (path, location) in self.paths.into_iter().zip(self.locations) {
             let mut route = Route::new(Paths::Prefix(path), self.settings.clone());
+            route.location = Some(location);
             route.retry_of_writes.clone_from(&retry_of_writes);
             system.add_route(gateway, route, origin.clone());
         }

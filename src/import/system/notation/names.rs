@@ -1,7 +1,7 @@
 //! Valid names for a model: letters from A to Z, digits, `-` and `_`, at most 100. Each is made by [`service`],
-//! [`services`] or [`endpoint`], which leave out what may be a secret.
+//! [`services`] or [`endpoint`], which leave out the login and the query of an address.
 
-use recordings::redact;
+use recordings::naming;
 use sorted::SortedMap;
 
 const LONGEST: usize = 60;
@@ -30,14 +30,43 @@ pub fn services<'a>(texts: &[&'a str]) -> SortedMap<&'a str, String> {
 }
 
 fn without_domain(text: &str) -> String {
-    plain(host(&redact::name(text)), '-')
+    plain(host(&naming::declared(text)), '-')
 }
 
 /// What configuration calls a service, as a model can have it.
 pub fn service(text: &str) -> String {
-    match plain(&redact::name(text), '-') {
+    match plain(&naming::declared(text), '-') {
         name if name.is_empty() => "unnamed".into(),
         name => name,
+    }
+}
+
+/// Gives different texts different names, even if a model spells them alike, as it does `pay.eu` and `pay-eu`.
+pub struct Spellings {
+    names: SortedMap<String, String>,
+    taken: UsedNames,
+}
+
+impl Spellings {
+    /// Those of these texts that a model can spell keep their names.
+    pub fn new<'a>(texts: impl Iterator<Item = &'a str>) -> Self {
+        let mut spellings = Self {
+            names: SortedMap::new(),
+            taken: UsedNames::default(),
+        };
+        for text in texts.filter(|text| service(text) == *text) {
+            spellings.of(text);
+        }
+        spellings
+    }
+
+    pub fn of(&mut self, text: &str) -> String {
+        if let Some(name) = self.names.get(text) {
+            return name.clone();
+        }
+        let name = unused(&service(text), &mut self.taken);
+        self.names.insert(text.to_owned(), name.clone());
+        name
     }
 }
 
@@ -53,7 +82,7 @@ pub fn host(text: &str) -> &str {
 
 /// The name of an operation within its service: the method of a gRPC call, the path of a request.
 pub fn endpoint(operation: &str) -> String {
-    let operation = redact::operation(operation, ":id");
+    let operation = naming::declared(operation);
     let operation = operation.trim_start_matches('/');
     let path = match operation.split_once('/') {
         // `shop.CartService/GetCart`, `reviews.shop.svc.cluster.local:9080/*`.

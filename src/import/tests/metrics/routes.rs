@@ -2,7 +2,7 @@
 
 use super::recording::{Recording, SCRAPE, WINDOWS, steady};
 use super::{has, is_near, lacks, means};
-use crate::common::imported;
+use crate::common::{imported, route_in};
 
 const SERVER: &str = "http_server_request_duration_seconds";
 const CLIENT: &str = "http_client_request_duration_seconds";
@@ -221,7 +221,8 @@ fn beside_traces_metrics_give_the_rate_of_each_route() {
     let span = |id: u32, name: &str| {
         let start = 1_700_000_000_000_000_u64 + u64::from(id) * 1_000_000;
         format!(
-            r#"{{"traceId":"{id:016}","id":"{id:016}","name":"{name}","kind":"SERVER","timestamp":{start},"duration":7000,"localEndpoint":{{"serviceName":"web"}}}}"#
+            r#"{{"traceId":"{id:016}","id":"{id:016}","name":"{name}","kind":"SERVER","timestamp":{start},"duration":7000,"localEndpoint":{{"serviceName":"web"}},"tags":{{"http.route":"{}"}}}}"#,
+            route_in(name)
         )
     };
     let traces = format!("[{},{}]", span(1, "GET /a"), span(2, "GET /b"));

@@ -52,7 +52,8 @@ fn trace(attributes: &str) -> String {
     format!(
         r#"{{"resourceSpans":[{{"resource":{{"attributes":[{attributes}{{"key":"service.name","value":{{"stringValue":"storefront"}}}}]}},
         "scopeSpans":[{{"spans":[
-        {{"traceId":"01","spanId":"01","name":"GET /item","kind":2,"startTimeUnixNano":"1700000000100000000","endTimeUnixNano":"1700000000120000000"}},
+        {{"traceId":"01","spanId":"01","name":"GET /item","kind":2,"attributes":{{"http.route":"/item"}},
+         "startTimeUnixNano":"1700000000100000000","endTimeUnixNano":"1700000000120000000"}},
         {{"traceId":"01","spanId":"02","parentSpanId":"01","name":"SELECT","kind":3,"startTimeUnixNano":"1700000000101000000",
          "endTimeUnixNano":"1700000000109000000","attributes":[{{"key":"db.system","value":{{"stringValue":"postgresql"}}}}]}}]}}]}}]}}"#
     )

@@ -2,7 +2,7 @@
 
 use super::containers::ENVOY;
 use super::{has, layers, services};
-use crate::common::{imported, run};
+use crate::common::{imported, route_in, run};
 
 /// Traces with one request each: to the operation of a service, which may call that of another at a host.
 fn traces(requests: &[(&str, &str, Option<[&str; 3]>)]) -> String {
@@ -18,7 +18,8 @@ fn traces(requests: &[(&str, &str, Option<[&str; 3]>)]) -> String {
             spans.push(format!(
                 r#"{{"traceId": "{trace}", "id": "{id}", {parent} "kind": "{kind}", "name": "{name}",
                 "timestamp": {start}, "duration": {duration}, "localEndpoint": {{"serviceName": "{service}"}},
-                "tags": {{"server.address": "{host}"}}}}"#
+                "tags": {{"server.address": "{host}", "http.route": "{}"}}}}"#,
+                route_in(name)
             ));
         };
         span(1, "SERVER", service, operation, "");
@@ -187,5 +188,5 @@ fn where_traces_end_at_a_proxy_their_time_is_that_of_its_servers() {
 fn without_traces_each_route_keeps_its_own_timeout() {
     let (model, _) = imported(&[("nginx.conf", NGINX)]);
     assert_eq!(layers(&model, "app.request").pop(), Some("timeout: 2s"));
-    assert_eq!(layers(&model, "app.export").pop(), Some("timeout: 300s"));
+    assert_eq!(layers(&model, "app.files").pop(), Some("timeout: 300s"));
 }

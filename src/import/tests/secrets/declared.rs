@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 const ROUTES: &str = "/api/1.0/export /api/2.0/export /rest/api/2/issue /rest/api/3/issue /api/2024-01/orders \
     /api/2026-07/orders /customer/orders.list /customer/orders.export /auth/SAMLLogin /auth/OIDCLogin /users/@me \
     /users/@all /video/240p /video/1080p /stores/san-diego-west /stores/san-jose-north /a/b /a_b /tags/{id} /tags/{id?} \
-    ^pages/(?P<pk>[0-9]+)/edit ^pages/(?P<pk>[0-9]+)/show";
+    /pages/(?P<pk>[0-9]+)/edit /pages/(?P<pk>[0-9]+)/show";
 
 fn services(files: &[(&str, &str)]) -> Vec<String> {
     let services = model_of(files).services.into_iter();

@@ -57,7 +57,8 @@ const TOKENS: [&str; 8] = [
 ];
 
 /// The places of raw paths: attributes of spans, labels of metrics, and load generators.
-const OF_PATHS: &str = "name url.path http.target http.path label:path label:http_target label:url k6 jmeter locust";
+const OF_PATHS: &str =
+    "name url.path http.target http.path label:path label:http_target label:url k6 jmeter locust";
 
 /// A file with so many requests for each text.
 fn recording(place: &str, texts: &[&str], each: u32) -> String {

@@ -194,7 +194,7 @@ impl Requests {
             store: is_store,
             asked: Some((from, span.statement)),
         });
-        self.add_effect(endpoint, span);
+        self.describe(endpoint, span);
         Target::Endpoint(endpoint)
     }
 }

@@ -5,11 +5,12 @@ mod calls;
 mod limits;
 mod statements;
 
-use super::clean::{LeftOut, blame_callers, shorten_names, users_only};
+use super::clean::{LeftOut, blame_callers, is_word_of_probes, shorten_names, users_only};
 use super::irregular::{Irregularities, background, only_clients, without_fragments};
 use super::redelivery::Deliveries;
 use super::tree::Tree;
 use recordings::effects;
+use recordings::naming::Source;
 use recordings::spans::{CLOCK_ERROR_NS, Name, Names, Place, Role, Span, SpanKind, Spans};
 use sorted::{Order, SortedMap, SortedSet};
 use system::CallLimit;
@@ -169,6 +170,8 @@ pub(crate) struct Requests {
     pub(crate) irregular: Irregularities,
     /// Parts of handlers that are called work in the background, each with its service.
     pub(crate) background: SortedSet<(Name, Name)>,
+    /// The endpoints whose spans have lost a part of their names.
+    pub(crate) shortened: SortedSet<EndpointId>,
 }
 
 /// The name of handlers of which only the calls were recorded.
@@ -177,6 +180,7 @@ const NOT_RECORDED: &str = "not recorded";
 impl Requests {
     /// Groups spans into requests, trace by trace. Empties `spans`.
     pub(crate) fn from_spans(spans: &mut Spans) -> Self {
+        spans.settle_paths(&is_word_of_probes);
         shorten_names(spans);
         spans.all.order();
         // Spans that were exported twice occur twice.
@@ -319,7 +323,11 @@ impl Requests {
         number
     }
 
-    fn add_effect(&mut self, endpoint: EndpointId, span: &Span) {
+    /// Records what one of its spans says about an endpoint.
+    fn describe(&mut self, endpoint: EndpointId, span: &Span) {
+        if span.source == Source::Shortened {
+            self.shortened.insert(endpoint);
+        }
         let known = self.effects.entry(endpoint).or_insert(span.effect);
         *known = effects::of_both(*known, span.effect);
     }
@@ -376,7 +384,7 @@ impl Requests {
         let span = tree.span(at);
         let parent = tree.parent(at).map(|parent| tree.span(parent));
         let endpoint = self.recorded(span.service, span.operation);
-        self.add_effect(endpoint, span);
+        self.describe(endpoint, span);
         let is_dead_letter = self.deliveries.dead_letters.contains_key(&span.queue);
         let queue = taken_from(span, parent.filter(|_| !is_dead_letter), names);
         if let Some(queue) = queue {

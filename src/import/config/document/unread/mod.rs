@@ -152,7 +152,11 @@ fn enter_key(weight: Weight, file: &str, key: (String, usize), system: &mut Syst
 pub(crate) fn malformed(key: &str, value: &str) -> String {
     const SECRETS: Words = Words("pass pwd secret key token credential");
     let name = key.to_ascii_lowercase();
-    let is_safe = (1..=16).contains(&value.len()) && !SECRETS.occur_in(&name);
+    // A mistyped number or word is shown, and what may be a key is not.
+    let is_mistyped = value.starts_with(|c: char| c.is_ascii_digit()) && value.len() <= 8
+        || value.chars().filter(char::is_ascii_digit).count() <= 2
+        || value.parse::<f64>().is_ok();
+    let is_safe = (1..=16).contains(&value.len()) && is_mistyped && !SECRETS.occur_in(&name);
     let value = if is_safe {
         format!("`{value}`")
     } else {

@@ -179,7 +179,7 @@ fn a_summary_is_one_step_and_a_test_counts_once() {
     );
     assert!(notes[0].starts_with("0.csv is only a summary"), "{notes:?}");
     assert!(
-        notes[1].starts_with("2.csv is of the same time as 1.csv"),
+        notes[2].starts_with("2.csv is of the same time as 1.csv"),
         "{notes:?}"
     );
 }
@@ -366,16 +366,11 @@ fn names_lose_hosts_queries_and_values() {
         ("", "TC01_Login", "TC01_Login"),
         ("", "KBO02_P2PCreate", "KBO02_P2PCreate"),
         ("", "Order 17 of ann@example.com", "Order :id of :id"),
-        (
-            "",
-            "reset_3f2a9c1e-77b0-4c55-9a10-0e6f1d2b8c44",
-            "reset_:id",
-        ),
+        ("", "reset_3f2a9c1e-77b0-4c55-9a10-0e6f1d2b8c44", "reset_*"),
     ] {
-        assert_eq!(
-            system::notation::requests::of_request(method, name),
-            expected
-        );
+        use system::notation::requests::{RequestNames, settled};
+        let read = RequestNames::default().read(method, name);
+        assert_eq!(settled(&[(&read, 9.0)]).names, [expected]);
     }
 }
 
