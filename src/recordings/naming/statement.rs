@@ -9,6 +9,8 @@ const VERBS: [(Words, Option<&str>); 4] = [
     (Words("create alter drop truncate"), Some("table")),
     (Words("update call exec execute"), None),
 ];
+/// Statements of SQL that have no table.
+const TRANSACTIONS: Words = Words("begin commit rollback");
 /// Stores whose keys have no quotes, so that `delete KEY` reads like a statement.
 const KEY_VALUE_STORES: Words = Words("redis valkey memcached etcd consul");
 /// Commands of Redis whose effect is unknown, and whose arguments may be secrets.
@@ -39,7 +41,8 @@ pub fn summary(text: &str, store: &str) -> String {
     }
     let own = last_word(&verb);
     // By OpenTelemetry's conventions, a span is called after the verb and its target.
-    let has_target = is_sql(own) || store.starts_with("mongo");
+    let is_of_transaction = TRANSACTIONS.has(&own.to_ascii_lowercase());
+    let has_target = is_sql(own) || is_of_transaction || store.starts_with("mongo");
     let target = only_name(tokens.clone()).filter(|_| has_target);
     match target.or_else(|| table(own, tokens)) {
         Some(table) => format!("{verb} {table}"),

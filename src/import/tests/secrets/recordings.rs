@@ -208,6 +208,7 @@ fn the_name_of_a_table_or_a_collection_stays() {
         ("postgresql", "SELECT shop.users", "SELECT_shop_users"),
         ("postgresql", "pg.query:SELECT shop", "pg_query_SELECT_shop"),
         ("postgresql", "query SELECT a FROM b", "query_SELECT_b"),
+        ("postgresql", "pg.query:BEGIN shop", "pg_query_BEGIN_shop"),
         ("mongodb", "find shop.users", "find_shop_users"),
     ] {
         let traces = call(name, json!({"db.system": store}));
