@@ -52,8 +52,11 @@ pub(crate) fn part_of(
     };
     let (call, _) = leading(witnesses.iter().copied(), |witness| {
         let mut above = witness.chain[..witness.root].iter();
-        let failed = above.rfind(|link| link.what == CauseKind::Failed)?;
-        (edge::callee(&failed.at) == service).then_some(&*failed.at)
+        let call = match above.rfind(|link| link.what == CauseKind::Failed) {
+            Some(failed) => &*failed.at,
+            None => view.edge_of(&witness.row?.workload)?,
+        };
+        (edge::callee(call) == service).then_some(call)
     })?;
     let series = record.series.edges.get(call)?;
     let failed_share = 1.0 - view.mean(&series.succeeded)? / view.mean(&series.attempts)?;

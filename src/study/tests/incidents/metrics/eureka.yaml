@@ -19,7 +19,8 @@ faults: [{at: 60s, for: 40s, crash: {instance: registry-1}}]
 # Measured in registry-default: callers take the empty list of a restarted server. 5.9 ± 3.5 % failed (two standard errors).
 #= workloads.users.availability | mean > `0.906` && mean < `0.976`
 #> run
-# Peers that restart one after the other copy the list.
+# Peers that register, and restart one after the other, copy the list.
+#+ services.registry.discovery={preset: eureka, registry: registry}
 #+ faults=[{at: 60s, for: 40s, crash: {instance: registry-1}}, {at: 101s, crash: {instance: registry-2}}]
 #+ services.registry.instances=2
 #= discovery.api.[kind, known.mean] == ['eureka', `4`]
