@@ -15,20 +15,14 @@ scenarios:
         for: 20s
         config:
           set:
-            services.catalog.endpoints.GET_api_ingredients_mozzarella.0.fail: 20%
-            services.catalog.endpoints.GET_api_ingredients_olive_oil.0.fail: 20%
-            services.catalog.endpoints.GET_api_ingredients_tomato.0.fail: 20%
-            services.catalog.endpoints.GET_api_ingredients_topping.0.fail: 20%
+            services.catalog.endpoints.GET_api_ingredients_type.0.fail: 20%
   tail:
     faults:
       - at: 5s
         for: 20s
         config:
           set:
-            services.catalog.endpoints.GET_api_ingredients_mozzarella.1.wait: &tail {mixture: [{weight: 1, value: 2s}, {weight: 9, value: 0s}]}
-            services.catalog.endpoints.GET_api_ingredients_olive_oil.1.wait: *tail
-            services.catalog.endpoints.GET_api_ingredients_tomato.1.wait: *tail
-            services.catalog.endpoints.GET_api_ingredients_topping.1.wait: *tail
+            services.catalog.endpoints.GET_api_ingredients_type.1.wait: &tail {mixture: [{weight: 1, value: 2s}, {weight: 9, value: 0s}]}
   slow_db: {faults: [{at: 5s, for: 12s, latency: {to: postgresql, add: 12ms}}]}
   pause: {faults: [{at: 6s, for: 2.5s, pause: {service: catalog}}, {at: 18s, for: 2.5s, pause: {service: catalog}}]}
   crash: {faults: [{at: 6s, for: 2s, crash: {service: copy}}, {at: 18s, for: 2s, crash: {service: copy}}]}

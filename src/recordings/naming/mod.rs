@@ -82,12 +82,13 @@ impl Operation {
     }
 }
 
-/// A label without what a program has filled in: a literal with all that follows it, mail addresses and long numbers.
+/// A label without what a program has filled in: a literal or an option with all that follows it, mail addresses and long numbers.
 fn without_values(label: &str) -> String {
     let literals = [
         label.find(['"', '=', '?']),
         label.find(" '"),
         label.find("('"),
+        start_of_options(label),
     ];
     let label = match literals.into_iter().flatten().min() {
         Some(start) => label[..start].trim_end_matches([' ', '(', '{', '[', ':']),
@@ -107,6 +108,12 @@ fn without_values(label: &str) -> String {
         kept += space;
     }
     kept
+}
+
+/// Where the options of a command line begin. A dash that stands alone is none.
+fn start_of_options(label: &str) -> Option<usize> {
+    let mut dashes = label.match_indices(" -").map(|(at, _)| at);
+    dashes.find(|at| label[at + " -".len()..].starts_with(|c: char| !c.is_whitespace()))
 }
 
 /// The parts of a text, each with the separator that follows it.
@@ -152,6 +159,7 @@ mod tests {
             ("reply.7c9e6679-7425-40de send", "reply.* send"),
             ("query User(name: \"anna\")", "query User(name"),
             ("log in as 'anna'", "log in as"),
+            ("backup - mysqldump -pmaple shop", "backup - mysqldump"),
         ] {
             assert_eq!(of_label(text).text, expected);
         }

@@ -54,7 +54,12 @@ pub(super) fn name(
         _ if tags.any(&RPC).is_some() => Operation::declared(name),
         _ if of_tag.is_none() && is_command(name, kind, peer, tags) => {
             let store = tags.any(&STORE).or(store_in(peer)).unwrap_or_default();
-            Operation::of_statement(name, store)
+            // Only the quotes in its statement show that the name of a table has spaces.
+            if naming::statement::summary(query(tags), store) == name {
+                Operation::declared(name)
+            } else {
+                Operation::of_statement(name, store)
+            }
         }
         _ => Operation::of_label(name, paths),
     };

@@ -147,6 +147,10 @@ fn a_fallback_makes_no_response_complete() {
 fn a_client_that_stops_waiting_loses_no_less_work() {
     for_each_model(|text, rng| {
         let model = patched(&parse(text), "slo: {latency: {p99: 10ms}}");
+        // An alert sees the timeouts, and its rollback changes what the service does.
+        if text.contains("detect:") {
+            return None;
+        }
         let workload = open_workload(&model, rng)?;
         let time = rng.choice(["503us", "5003us", "50003us"])?;
         let ways = ["1h", time].map(|time| {

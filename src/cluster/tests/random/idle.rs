@@ -61,10 +61,12 @@ const ADDITIONS: [(&str, Addition); 11] = [
     ("a timeout", |text, _, _| with_layer(text, "{timeout: 1h}")),
     (
         "a config change",
-        |text, _, Service { name, workers, .. }| {
+        |text, model, Service { name, workers, .. }| {
             let set = format!("services.{name}.workers: {workers}, policies.idle: [timeout: 2h]");
             let text = format!("{text}config: {{pushes: [{{at: 70301us, set: {{{set}}}}}]}}\n");
-            Some(text.replacen("\npolicies:\n", "\npolicies:\n  idle: [timeout: 1h]\n", 1))
+            // It would undo what a `config` fault has set.
+            (model.config.is_none())
+                .then(|| text.replacen("\npolicies:\n", "\npolicies:\n  idle: [timeout: 1h]\n", 1))
         },
     ),
     ("a late deployment", |text, model, Service { name, .. }| {

@@ -214,6 +214,13 @@ fn the_name_of_a_table_or_a_collection_stays() {
         let traces = call(name, json!({"db.system": store}));
         assert_eq!(endpoints(&[("t.json", &traces)], store), [expected]);
     }
+    let tags =
+        json!({"db.system": "mssql", "db.statement": "SELECT a FROM [Sales 2024] WHERE b = 1"});
+    let traces = call("SELECT Sales 2024", tags);
+    assert_eq!(
+        endpoints(&[("t.json", &traces)], "mssql"),
+        ["SELECT_Sales_2024"]
+    );
 }
 
 #[test]

@@ -25,10 +25,10 @@ record! {
         required service: String,
         /// When the rollout begins.
         required at: Duration,
-        /// In which order instances are replaced; when absent the service's `rollout.strategy`, if it has one.
+        /// In which order instances are replaced; when absent the service's `rollout.strategy`, or else `all_at_once`.
         #[role(Tuning)]
         #[examples("{rolling: {max_surge: 1, max_unavailable: 0}}")]
-        optional strategy: StrategyShape = "all_at_once",
+        optional strategy: StrategyShape,
         /// What is different in the new version; when absent the instances restart with their version.
         optional change: ChangeShape,
         /// How a bad version is detected and rolled back; never when absent.

@@ -35,6 +35,7 @@ const EVENTS_OF_EFFECTS: u64 = 10_000_000;
 const MAX_UTILIZATION: f64 = 0.9;
 const LOAD_FACTORS: [f64; 3] = [1.0, 0.25, 0.05];
 /// The keys whose higher values carry more load, and those whose higher values carry less. Others are tried both ways.
+/// That includes `cpu_share`: a high one needs more cores, but also gains more from a faster processor.
 const SUPPLIES: [&str; 6] = [
     "cores",
     "workers",
@@ -43,7 +44,7 @@ const SUPPLIES: [&str; 6] = [
     "size",
     "max_concurrent",
 ];
-const DEMANDS: [&str; 5] = ["work", "cpu_share", "compute", "wait", "latency"];
+const DEMANDS: [&str; 4] = ["work", "compute", "wait", "latency"];
 /// The keys that decide whether the CPU is scarce.
 const CPU_KEYS: [&str; 3] = ["cores", "nodes", "cpu_share"];
 
