@@ -26,4 +26,4 @@ scenarios:
   slow_db: {faults: [{at: 5s, for: 12s, latency: {to: postgresql, add: 12ms}}]}
   pause: {faults: [{at: 6s, for: 2.5s, pause: {service: catalog}}, {at: 18s, for: 2.5s, pause: {service: catalog}}]}
   crash: {faults: [{at: 6s, for: 2s, crash: {service: copy}}, {at: 18s, for: 2s, crash: {service: copy}}]}
-  surge: {faults: [{at: 5s, for: 10s, surge: {workload: POST_api_pizza, factor: 3}}]}
+  surge: {faults: [{at: 5s, for: 10s, surge: {workload: POST_api, factor: 3}}]}

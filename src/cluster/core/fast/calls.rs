@@ -79,7 +79,8 @@ impl Core {
             on = first + picked;
         }
         self.reporter.counters.attempt_sent(now, edge, now);
-        if self.down != 0 && !self.instances[on].is_up() {
+        let is_dead = self.down != 0 && !self.instances[on].is_up();
+        if is_dead {
             self.reporter.counters.sent_to_dead(now, edge);
         }
         let paths = if NETWORK {
@@ -91,6 +92,7 @@ impl Core {
         self.calls[call].attempts = root;
         let task = &mut self.tasks[root];
         task.init(new.key, on, site.entry);
+        task.sent_to_dead = is_dead;
         (task.call, task.root, task.attempt) = (call, root, 0);
         (task.state, task.sent, task.origin) = (TaskState::RequestInTransit, now, new.origin);
         if NETWORK {

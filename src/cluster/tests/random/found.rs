@@ -422,3 +422,20 @@ workloads: {w: {target: s.e, policy: p, batch: {size: 1}}}
 ",
     );
 }
+
+/// An attempt is sent to an instance that is down, and reaches its successor. The fast path counted both.
+#[test]
+fn an_attempt_is_sent_to_a_dead_instance_only_once() {
+    holds(
+        "
+zones: {z0: {}, z1: {}}
+network: {within_zone: {latency: 50ms}}
+services: {db: {instances: 2, replication: {promotion: 0s, protocol: standby}, endpoints: {e0: []}}}
+workloads: {writers: {arrivals: {poisson: {rate: 200/s}}, target: db.e0}}
+faults:
+  - {mtbf: 70ms, mttr: 30ms, stop: {replace: true, zone: z0}}
+  - {mtbf: 100ms, mttr: 2ms, crash: {leader: db}}
+  - {at: 1us, pause: {zone: z1}}
+",
+    );
+}
