@@ -48,6 +48,7 @@ const KNOWN: &[&str] = &[
     "messaging.batch.message_count",
     "messaging.destination",
     "messaging.destination.name",
+    "messaging.destination.template",
     "messaging.message.id",
     "messaging.operation",
     "messaging.operation.type",

@@ -283,8 +283,9 @@ pub(super) fn is_store(name: &str, tags: &Attributes) -> bool {
 
 /// The queue or topic of a message.
 pub(super) fn queue(tags: &Attributes) -> String {
-    // With RabbitMQ's default exchange, only the routing key names the queue.
-    const QUEUE: [&str; 8] = [
+    // A name has the values that its template leaves open. With RabbitMQ's default exchange, only the routing key names the queue.
+    const QUEUE: [&str; 9] = [
+        "messaging.destination.template",
         "messaging.destination.name",
         "messaging.destination",
         "messaging.rabbitmq.destination.routing_key",

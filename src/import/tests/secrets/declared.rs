@@ -126,6 +126,24 @@ fn names_that_a_model_spells_alike_stay_apart() {
 }
 
 #[test]
+fn the_queues_of_one_template_are_named_after_it() {
+    let mut spans = vec![span(1, 1, "SERVER", "get", json!({}))];
+    for (id, user) in [(2, "anna"), (3, "boris")] {
+        let tags = json!({
+            "messaging.destination.name": format!("inbox.{user}"),
+            "messaging.destination.template": "inbox.{user}",
+        });
+        spans.push(span(1, id, "PRODUCER", "send", tags.clone()));
+        let mut consumer = span(id, 1, "CONSUMER", "process", tags);
+        consumer["localEndpoint"]["serviceName"] = "worker".into();
+        spans.push(consumer);
+    }
+    let model = model_of(&[("t.json", &Value::from(spans).to_string())]);
+    let names = Vec::from_iter(model.queues.iter().map(|queue| queue.name.as_str()));
+    assert_eq!(names, ["inbox-user"]);
+}
+
+#[test]
 fn jobs_that_become_one_service_are_named() {
     let text = said(&[("m.json", &series("job", &["pay eu", "pay-eu"], 60))]);
     has(&text, &["pay eu, pay-eu", "one service, pay-eu"]);
