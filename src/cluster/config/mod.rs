@@ -37,7 +37,7 @@ enum Propagation {
 
 impl ConfigServer {
     pub(crate) fn new(model: &Model, core: &Core, seed: u64, replication: u32) -> Self {
-        let (centre, mut numbers) = (model.config.as_ref(), DrawNumbers::default());
+        let centre = model.config.as_ref();
         Self {
             propagation: match centre.map(|centre| &centre.propagation) {
                 Some(model::Propagation::Watch { latency }) => {
@@ -46,7 +46,7 @@ impl ConfigServer {
                 Some(model::Propagation::Poll { interval }) => Propagation::Poll(*interval),
                 None => Propagation::Watch(Sampler::Constant(0)),
             },
-            draws: Vec::from_iter(core.instances.iter().map(|it| numbers.next(Some(it), 0))),
+            draws: DrawNumbers::of(core.instances.iter()),
             staged: Vec::new(),
             polls: vec![None; core.instances.len()],
             key: stream_key(seed, replication, "config", "propagation"),

@@ -49,6 +49,7 @@ use faults::Fault;
 use handler::task::{Fork, Task, TaskState};
 use handler::variables::Variables;
 use id::{ChannelId, ForkId, JobId, SiteId};
+use instance::ServiceState;
 use instance::admission::Permits;
 use instance::batching::Batches;
 use instance::context::Contexts;
@@ -59,7 +60,6 @@ use instance::identity::Identity;
 use instance::pool::Pools;
 use instance::pushes::Pushes;
 use instance::revision::Revisions;
-use instance::{Instance, ServiceState};
 use interface::attempts::StationCalls;
 use interface::detectors::Detectors;
 use interface::forward::Forwarded;
@@ -94,6 +94,7 @@ pub(crate) use handler::task::{NO_KEY, Origin};
 pub(crate) use id::{CacheKey, InstanceId, MessageId, PeersId, ReplicaId, StepId, TimerId};
 pub use id::{OrderId, SlotId};
 pub(crate) use in_flight::InFlightAlarm;
+pub(crate) use instance::Instance;
 pub(crate) use instance::Kill;
 pub(crate) use instance::identity::{DrawNumbers, Succession};
 pub(crate) use interface::calls::{CallEvent, StationCall, TaskRef};
@@ -265,7 +266,7 @@ impl Core {
         let program = Program::compile(model);
         let placed = model.placed();
         let mut instances = instance::instances(model, &placed);
-        let data = Data::new(model, &program, seed, replication);
+        let data = Data::new(model, &program, &instances, seed, replication);
         instance::held::track_participants(&program, &data.compensations, &mut instances);
         let workloads: Vec<_> = (0..model.workloads.len())
             .map(|number| Workload::new(model, number, seed, replication))

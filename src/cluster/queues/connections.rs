@@ -3,7 +3,7 @@
 
 use super::alarm::next_tick;
 use super::{Body, Packet, Queues, Timer};
-use crate::core::{Address, Core, SlotId};
+use crate::core::{Address, Core, Instance, SlotId};
 use clock::{Duration, Instant};
 use engine::{Bits, Keyed};
 use protocol::broker::{Action, Broker, Consumer, Group, Receipt};
@@ -57,7 +57,7 @@ impl Queues {
             let mut connection = Connection::default();
             if self.wanted_state(core, id) == State::Open && self.is_heard(core, at, id) {
                 connection.told = State::Open;
-                connection.first_check = self.first_check(core.now, at, id);
+                connection.first_check = self.first_check(core.now, at, instance);
                 consumers.extend(groups.into_iter().map(|group| (group, Consumer(id.into()))));
             }
             self.host_mut(at.0, at.1).connections.insert(id, connection);
@@ -136,16 +136,14 @@ impl Queues {
 
     /// When a broker first checks a connection that it accepts now. Those at the start of a run were opened at a random
     /// time before it.
-    fn first_check(&self, now: Instant, (queue, broker): Host, id: SlotId) -> Instant {
+    fn first_check(&self, now: Instant, (queue, broker): Host, consumer: &Instance) -> Instant {
         let hosted = &self.queues[queue as usize];
         let interval = hosted.settings.heartbeat_timeout;
         if now > Instant::ZERO {
             return now + interval;
         }
-        let key = Keyed::child(
-            hosted.phase_key,
-            u64::from(broker) << 32 | u64::from(u32::from(id)),
-        );
+        let key = Keyed::child(hosted.phase_key, broker.into());
+        let key = Keyed::child(key, consumer.place_key());
         now + interval.mul_f64(Keyed::new(key).unit())
     }
 
@@ -214,7 +212,7 @@ impl Queues {
     fn tell(&mut self, core: &mut Core, at: Host, id: SlotId, state: State) {
         let broker = self.host(at.0, at.1).instance;
         let time = broker.map_or(Duration::ZERO, |broker| core.stream_latency(id, broker));
-        let first_check = self.first_check(core.now + time, at, id);
+        let first_check = self.first_check(core.now + time, at, &core.instances[id]);
         let connection = self.connection(at, id);
         if connection.told == State::Closed {
             connection.first_check = first_check;

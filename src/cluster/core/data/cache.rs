@@ -25,6 +25,8 @@ pub(crate) struct Caches {
     /// By step × instances + instance.
     contents: Vec<Contents>,
     instances: usize,
+    /// By instance: its number for random draws.
+    draws: Vec<u64>,
     /// The key from which the lifetimes of entries are drawn.
     key: u64,
     /// By task and lookup: the key of a task that was degraded before its miss. Only the steps of the miss mark an entry.
@@ -103,9 +105,8 @@ struct CacheEntry {
 }
 
 impl Caches {
-    pub(crate) fn new(program: &Program, model: &Model, key: u64) -> Self {
-        let instances: u32 = (0..model.services.len()).map(|s| model.slots(s)).sum();
-        let instances = instances as usize;
+    pub(crate) fn new(program: &Program, model: &Model, draws: Vec<u64>, key: u64) -> Self {
+        let instances = draws.len();
         let steps = program.caches.iter().zip(&program.cache_homes);
         let steps = steps.map(|(cache, &home)| CacheConfig {
             home,
@@ -136,6 +137,7 @@ impl Caches {
             steps,
             contents,
             instances,
+            draws,
             key,
             degraded_before: BTreeMap::new(),
         };
@@ -180,7 +182,7 @@ impl Caches {
         }
         let parts = [
             config.home.into(),
-            instance.index() as u64,
+            self.draws[instance.index()],
             key.into(),
             stored.map_or(0, Instant::as_nanos),
         ];

@@ -13,7 +13,7 @@ mod replica_reads;
 pub mod store;
 pub(super) mod writes;
 
-use crate::core::{CacheKey, Core, Op, Pc, Program, TaskId};
+use crate::core::{CacheKey, Core, DrawNumbers, Instance, Op, Pc, Program, TaskId};
 use crate::span::{Note, SpanFact};
 use cache::{Caches, Lookup};
 use cached_reads::{CachedReads, CachedRecord};
@@ -41,13 +41,20 @@ pub(crate) struct Data {
 }
 
 impl Data {
-    pub(super) fn new(model: &Model, program: &Program, seed: u64, replication: u32) -> Self {
+    pub(super) fn new(
+        model: &Model,
+        program: &Program,
+        instances: &[Instance],
+        seed: u64,
+        replication: u32,
+    ) -> Self {
         Self {
             stores: Stores::new(model),
             read_replicas: ReadReplicas::new(model, seed, replication),
             caches: Caches::new(
                 program,
                 model,
+                DrawNumbers::of(instances),
                 engine::stream_key(seed, replication, "caches", "ttl"),
             ),
             cached_reads: CachedReads::new(model, program),

@@ -234,16 +234,13 @@ impl Core {
     fn descendant_ended(&mut self, root: TaskId) {
         let task = &mut self.tasks[root];
         task.descendants -= 1;
-        if task.descendants > 0
-            || !matches!(
-                task.state,
-                TaskState::AnswerInTransit | TaskState::Lost | TaskState::Lingering
-            )
-        {
+        if task.descendants > 0 {
             return;
         }
         let lingering = task.state == TaskState::Lingering;
-        if task.has_worker {
+        let is_answered =
+            lingering || matches!(task.state, TaskState::AnswerInTransit | TaskState::Lost);
+        if is_answered && task.has_worker {
             self.release_request_worker(root);
         }
         self.release_lingering_memory(root);

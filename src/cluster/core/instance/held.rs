@@ -269,6 +269,10 @@ impl Core {
 
     /// Compares the counts with the live tasks.
     pub(in crate::core) fn audit_held(&self, tasks: &[TaskId]) -> Option<String> {
+        let has_ended = |root: &&TaskId| self.tasks[**root].descendants == 0;
+        if let Some(root) = self.held.lingering.keys().find(has_ended) {
+            return Some(format!("{root:?} keeps memory after its last branch"));
+        }
         let mut found = vec![0; self.held.usage.len()];
         let is_held =
             |root: &&TaskId| matches!(self.held.requests.get(root.index()), Some(Some(_)));

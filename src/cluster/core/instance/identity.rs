@@ -45,6 +45,12 @@ pub(crate) struct DrawNumbers {
 }
 
 impl DrawNumbers {
+    /// The numbers of the instances themselves.
+    pub(crate) fn of<'a>(instances: impl IntoIterator<Item = &'a Instance>) -> Vec<u64> {
+        let mut numbers = Self::default();
+        Vec::from_iter(instances.into_iter().map(|it| numbers.next(Some(it), 0)))
+    }
+
     /// `which` tells the things of one owner apart.
     pub(crate) fn next(&mut self, owner: Option<&Instance>, which: u64) -> u64 {
         match owner {

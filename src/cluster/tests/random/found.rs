@@ -439,3 +439,16 @@ faults:
 ",
     );
 }
+
+/// The third branch ends while the answer is on its way to the caller. The memory of its request was never released.
+#[test]
+fn a_request_releases_its_memory_whenever_its_last_branch_ends() {
+    holds(
+        "
+services:
+  a: {threading: async, endpoints: {e: [transaction: {protocol: two_phase_commit, coordinator: b, force: 20ms, participants: [work: b.e]}]}}
+  b: {memory: {limit: 1MiB, per_request: 1MiB}, endpoints: {e: [{parallel: {steps: [], times: 3}, require: 2}]}}
+workloads: {w: {closed: {users: 4}, target: a.e}}
+",
+    );
+}

@@ -127,6 +127,21 @@ fn something_idle_changes_nothing() {
 
 /// The only instance of `s` has left its lost node, and finds no other.
 #[test]
+fn the_spare_slots_of_one_service_do_not_age_the_cache_of_another() {
+    let [without, with] = ["", "autoscale: {min: 1, max: 6, queue_length: 1000000},"].map(|key| {
+        let model = model_of(&format!(
+            "run: {{duration: 1s, seed: 1}}
+services:
+  a: {{{key} endpoints: {{e: []}}}}
+  b: {{endpoints: {{e: [cache: {{keys: {{count: 20}}, starts: aged, ttl: 500ms, miss: [wait: 1ms]}}]}}}}
+workloads: {{w: {{target: b.e, arrivals: {{poisson: {{rate: 200/s}}}}}}}}"
+        ));
+        results(&model, Instant::ZERO + model.run.duration)
+    });
+    assert_eq!(without, with);
+}
+
+#[test]
 fn callers_leave_out_an_instance_without_a_node_with_or_without_an_autoscaler() {
     let [without, with] = ["", "autoscale: {min: 1, max: 6, queue_length: 1000000},"].map(|key| {
         let model = model_of(&format!(
