@@ -71,7 +71,10 @@ fn is_controlled(model: &Model, service: ServiceId) -> bool {
         let mut metrics = scale.metrics.iter();
         metrics.any(|it| matches!(it.metric, model::ScaleMetric::Backlog(_)))
     };
+    // The configuration centre drains a place once the instances have taken the last stage of a push.
+    let is_drained_by_push = model.config.is_some() && model.is_ever_drained(service);
     matches!(model.services[service].discovery, Discovery::Kubernetes(_))
+        || is_drained_by_push
         || has_instance_turnover(model, service)
         || model.has_limited_nodes()
         || alerts.any(|it| it.mode != model::RollbackMode::None)
