@@ -126,7 +126,7 @@ pub(crate) fn stop() {
     all().iter().for_each(|plugin| plugin.stop());
 }
 
-/// A failure, with the plugin's command if it goes to a terminal: a log is read by others than the user who has typed that.
+/// Describes a failure. The command of the plugin may hold a secret, so it is shown only on a terminal and stays out of logs.
 fn explained(failure: &Failure) -> String {
     match all().iter().rfind(|plugin| plugin.name() == failure.plugin) {
         Some(plugin) if io::stderr().is_terminal() => {
